@@ -73,7 +73,7 @@ func Run(ctx context.Context, t task.Task, repo *repository.Repository, report *
 			delay = 0
 		}
 		delay = backoff.Policy{First: minBackoff, Max: limit}.Next(delay)
-		sleep(ctx, delay)
+		backoff.Sleep(ctx, delay)
 	}
 	if a.client != nil {
 		_ = a.client.Close() // everything has been uploaded or reported
@@ -124,7 +124,7 @@ func readPosition(ctx context.Context, repo *repository.Repository, timeline str
 // releases from reading the timeline: they would ignore merged segments, and restore too little.
 func (a *archiver) compact(ctx context.Context) {
 	compactor := &repository.Compactor{Repo: a.repo, Timeline: a.task.Timeline.ID, WorkDir: a.task.WorkDir}
-	for sleep(ctx, compactInterval) {
+	for backoff.Sleep(ctx, compactInterval) {
 		if a.status.written().run == "" {
 			continue
 		}
@@ -152,7 +152,7 @@ func (a *archiver) follow(ctx context.Context) (time.Duration, error) {
 	work, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() {
-		if sleep(work, flushTimeout) {
+		if backoff.Sleep(work, flushTimeout) {
 			cancel(fmt.Errorf("the last upload did not finish within %s", flushTimeout))
 		}
 	})()
@@ -162,14 +162,4 @@ func (a *archiver) follow(ctx context.Context) (time.Duration, error) {
 	}
 	// A dump that keeps failing, for example on a damaged binlog, makes the primary search its files each time.
 	return maxStoreBackoff, s.run(work, ctx.Done(), observation{Primary: primary, at: at})
-}
-
-// sleep reports whether the duration passed before ctx ended.
-func sleep(ctx context.Context, duration time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(duration):
-		return true
-	}
 }

@@ -92,7 +92,7 @@ func (s *session) flush(ctx context.Context, last observation, dumpError func() 
 		if err := s.upload(ctx, last); err != nil || cause != nil || s.writer.end.Contains(last.Executed) {
 			return errors.Join(cause, err)
 		}
-		sleep(ctx, spoolPollInterval)
+		backoff.Sleep(ctx, spoolPollInterval)
 	}
 }
 

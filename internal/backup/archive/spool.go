@@ -16,6 +16,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -62,7 +63,7 @@ func (s *spool) receive(ctx context.Context, stream *binlog.Stream) error {
 			return err
 		}
 		for !s.hasRoom(tx.Length) {
-			if !sleep(ctx, spoolPollInterval) {
+			if !backoff.Sleep(ctx, spoolPollInterval) {
 				return context.Cause(ctx)
 			}
 		}
@@ -130,7 +131,7 @@ func (s *spool) await(ctx context.Context, set gtid.Set, limit time.Duration) {
 		return len(s.files) > 1 || s.received.Set().Contains(set)
 	}
 	for deadline := time.Now().Add(limit); !ready() && time.Now().Before(deadline); {
-		if !sleep(ctx, spoolPollInterval) {
+		if !backoff.Sleep(ctx, spoolPollInterval) {
 			return
 		}
 	}

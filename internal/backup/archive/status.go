@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -84,7 +85,7 @@ func (s *status) update(change func()) {
 
 // refreshLag keeps the lag current while the other goroutines are blocked.
 func (s *status) refreshLag(ctx context.Context) {
-	for sleep(ctx, pollInterval) {
+	for backoff.Sleep(ctx, pollInterval) {
 		s.update(func() {})
 	}
 }

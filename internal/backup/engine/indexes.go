@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/indexes"
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
@@ -61,10 +62,7 @@ func (r Runner) proveIndexes(ctx context.Context, server *tempserver.Server) err
 func (r Runner) createIndex(ctx context.Context) error {
 	wait := func(ctx context.Context, d time.Duration) error {
 		r.countStep()
-		select {
-		case <-ctx.Done():
-		case <-time.After(d):
-		}
+		backoff.Sleep(ctx, d)
 		return ctx.Err()
 	}
 	return r.onInstances(ctx, func(c *source.Client, pools map[string]*sql.DB) (*task.IndexesResult, error) {

@@ -13,7 +13,6 @@ import (
 	"net/netip"
 	"os"
 	"path/filepath"
-	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -22,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -156,10 +156,8 @@ func (w *restoration) awaitCommitted(ctx context.Context) error {
 				return nil
 			}
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, primaryPoll) {
 			return errors.Join(errors.New("the other site has not confirmed that it has committed every transaction in the copy"), err)
-		case <-time.After(primaryPoll):
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -102,20 +103,10 @@ func usedBytes(ctx context.Context, db *sql.DB) (used int64, err error) {
 
 // awaitReplacement ignores a failed survey: restarting a large table for one slow answer would cost more than waiting.
 func (c Cluster) awaitReplacement(ctx context.Context, instance task.Instance) error {
-	for pause(ctx, roleInterval) {
+	for backoff.Sleep(ctx, roleInterval) {
 		if now, err := c.Client.OpenPrimary(ctx); err == nil && now.Instance.Name != instance.Name {
 			return fmt.Errorf("%w: %s has replaced %s", source.ErrReplaced, now.Instance.Name, instance.Name)
 		}
 	}
 	return nil
-}
-
-// pause waits, and reports whether the context is still valid.
-func pause(ctx context.Context, d time.Duration) bool {
-	select {
-	case <-ctx.Done():
-		return false
-	case <-time.After(d):
-		return true
-	}
 }

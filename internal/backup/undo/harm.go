@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -60,7 +61,7 @@ func (c *crashes) guard(ctx context.Context, p *Primary, work func(context.Conte
 		return err
 	}
 	err := watched(ctx, func(ctx context.Context) error { return work(ctx, p) }, func(ctx context.Context) (err error) {
-		for err == nil && pause(ctx, crashInterval) {
+		for err == nil && backoff.Sleep(ctx, crashInterval) {
 			err = c.observe(p.Recoveries(ctx))
 		}
 		return err

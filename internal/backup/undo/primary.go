@@ -12,6 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -98,10 +99,8 @@ func (r Restore) awaitPrimary(ctx context.Context) (*Primary, error) {
 		if time.Now().After(deadline) {
 			return nil, fmt.Errorf("no primary has accepted writes for %s: %w", primaryTimeout, err)
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, reconnectPause) {
 			return nil, context.Cause(ctx)
-		case <-time.After(reconnectPause):
 		}
 	}
 }

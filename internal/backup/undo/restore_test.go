@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
@@ -342,7 +343,7 @@ func (e *env) replicaLag(t *testing.T) {
 	go brake.follow(ctx, "source", replica)
 	await := func(lagging bool) {
 		for brake.lagging() != lagging {
-			if !pause(ctx, lagInterval) {
+			if !backoff.Sleep(ctx, lagInterval) {
 				t.Fatalf("lagging() never returned %t", lagging)
 			}
 		}

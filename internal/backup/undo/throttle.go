@@ -9,6 +9,8 @@ import (
 	"strconv"
 	"sync"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -47,7 +49,7 @@ func (t *throttle) lagging() bool {
 func (t *throttle) wait(ctx context.Context) {
 	const step = 100 * time.Millisecond
 	for waited := time.Duration(0); waited < maxDelay && t.lagging(); waited += step {
-		if !pause(ctx, step) {
+		if !backoff.Sleep(ctx, step) {
 			return
 		}
 	}
@@ -55,7 +57,7 @@ func (t *throttle) wait(ctx context.Context) {
 
 // follow records the lag of a replica until the context ends.
 func (t *throttle) follow(ctx context.Context, replica string, db *sql.DB) {
-	for more := true; more; more = pause(ctx, lagInterval) {
+	for more := true; more; more = backoff.Sleep(ctx, lagInterval) {
 		t.set(replica, lagOf(ctx, db))
 	}
 }

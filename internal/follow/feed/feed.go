@@ -15,6 +15,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -119,7 +120,7 @@ func (f *Feed) Serve(ctx context.Context, listener net.Listener, config *tls.Con
 			return fmt.Errorf("accept follower: %w", err)
 		default:
 			f.refused(ctx, err)
-			sleep(ctx, firstRetry)
+			backoff.Sleep(ctx, firstRetry)
 		}
 	}
 	return nil
@@ -219,13 +220,4 @@ func (f *Feed) diverged(has, extra gtid.Set, uuid string) gtid.Set {
 	defer f.mu.Unlock()
 	f.forked = f.forked.Intersect(has).Union(onlyUUID(extra, uuid))
 	return extra.Union(f.forked)
-}
-
-// sleep reports whether the context is still active.
-func sleep(ctx context.Context, delay time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(delay):
-	}
-	return ctx.Err() == nil
 }

@@ -106,7 +106,7 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 	})
 	group.Go(func() {
 		defer cancel()
-		for w.out.Heartbeat() == nil && sleep(ctx, heartbeatPeriod) {
+		for w.out.Heartbeat() == nil && backoff.Sleep(ctx, heartbeatPeriod) {
 			continue
 		}
 	})
@@ -119,7 +119,7 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 
 // run reads the source until the follower's connection fails or must be closed.
 func (w *follower) run(ctx context.Context) {
-	for delay := time.Duration(0); sleep(ctx, delay); {
+	for delay := time.Duration(0); backoff.Sleep(ctx, delay); {
 		began := time.Now()
 		err := w.relay(ctx)
 		// The heartbeat tells a failure of the follower's connection from one of the source.
@@ -133,7 +133,7 @@ func (w *follower) run(ctx context.Context) {
 		if w.sending {
 			// Only a new connection makes the follower discard a partial transaction. It reconnects at once, so
 			// without the delay, a damaged transaction would be read in a tight loop.
-			sleep(ctx, time.Second)
+			backoff.Sleep(ctx, time.Second)
 			return
 		}
 		if time.Since(began) > maxRetry {
@@ -181,7 +181,7 @@ func (w *follower) setStreaming() {
 
 func (w *follower) send(ctx context.Context, tx *binlog.Transaction, copyBody func(io.Writer) error) error {
 	for admit := w.feed.config.Admit; admit != nil && !admit(tx); {
-		if w.out.Flush(); !sleep(ctx, firstRetry) {
+		if w.out.Flush(); !backoff.Sleep(ctx, firstRetry) {
 			return ctx.Err()
 		}
 	}

@@ -137,7 +137,7 @@ func (r *relay) requestByPosition(conn *sourceConn, has, extra gtid.Set) error {
 
 // watch keeps the status current, and notices a failed source while the dump is not being read.
 func (r *relay) watch(ctx context.Context) error {
-	for sleep(ctx, observeInterval) {
+	for backoff.Sleep(ctx, observeInterval) {
 		if err := r.observe(); err != nil {
 			return err
 		}
@@ -253,7 +253,7 @@ func (r *relay) awaitCommit(ctx context.Context, id binlog.GTID) error {
 	for delay := time.Duration(0); id.Number > 0 && !r.committed.Contains(id); {
 		r.out.Flush()
 		delay = backoff.Policy{First: confirmInterval, Max: heartbeatPeriod}.Next(delay)
-		if !sleep(ctx, time.Until(r.confirmedAt.Add(delay))) {
+		if !backoff.Sleep(ctx, time.Until(r.confirmedAt.Add(delay))) {
 			return ctx.Err()
 		}
 		executed, err := r.control.gtids("gtid_executed")

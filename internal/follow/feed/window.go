@@ -8,6 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 // windowSteps is the number of parts in which a Window is released.
@@ -50,7 +51,7 @@ func (w *follower) awaitRoom(ctx context.Context, sent binlog.GTID) error {
 			pending.marks, pending.total = pending.marks[1:], pending.total-pending.marks[0].bytes
 			continue
 		}
-		if w.out.Flush(); !sleep(ctx, firstRetry) {
+		if w.out.Flush(); !backoff.Sleep(ctx, firstRetry) {
 			return ctx.Err()
 		}
 	}

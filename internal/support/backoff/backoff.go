@@ -2,7 +2,10 @@
 
 package backoff
 
-import "time"
+import (
+	"context"
+	"time"
+)
 
 // Policy doubles a delay after each failure, from First up to Max.
 type Policy struct{ First, Max time.Duration }
@@ -19,4 +22,13 @@ func (p Policy) After(failures int) time.Duration {
 		delay = p.Next(delay)
 	}
 	return delay
+}
+
+// Sleep waits until the delay has passed or the context ends, and reports whether the context is still active.
+func Sleep(ctx context.Context, delay time.Duration) bool {
+	select {
+	case <-ctx.Done():
+	case <-time.After(delay): //nolint:forbidigo // Jobs and agents wait for real servers
+	}
+	return ctx.Err() == nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 // quietPeriod is how long a source must stay unchanged if privileged accounts can still write to it.
@@ -67,7 +68,7 @@ func (a *Agent) confirmEnd(ctx context.Context, end outside.Point) error {
 	case !state.ReadOnly || state.Replicates:
 		return lastingError{errors.New("the source accepts writes again")}
 	case !state.SuperReadOnly:
-		sleep(ctx, time.Until(end.At.Add(quietPeriod)))
+		backoff.Sleep(ctx, time.Until(end.At.Add(quietPeriod)))
 	}
 	now, err := a.source.Point(ctx, a.source.DB)
 	if err != nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -88,7 +89,7 @@ func awaitApplied(ctx context.Context, db tables.Querier, want gtid.Set) (gtid.S
 		if err == nil && has.Contains(want) {
 			return has, nil
 		}
-		if !sleep(ctx, applyInterval) {
+		if !backoff.Sleep(ctx, applyInterval) {
 			return has, errors.New("the primary has not applied the source's latest transactions")
 		}
 		if err != nil {

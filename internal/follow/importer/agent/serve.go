@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -32,19 +33,10 @@ func (a *Agent) Run(ctx context.Context, listener net.Listener) (err error) {
 	a.tasks.Go(func() {
 		_ = server.Serve(tls.NewListener(listener, source.ServerTLS(*a.Task.Cluster, naming.IdentityOperator)))
 	}) // until Close
-	for sleep(ctx, time.Second) {
+	for backoff.Sleep(ctx, time.Second) {
 		if now, err := outside.ReadCredentials(a.Task); err == nil && now != a.credentials {
 			return errors.Join(errCredentialsChanged, server.Close())
 		}
 	}
 	return server.Close()
-}
-
-// sleep reports whether the context is still active.
-func sleep(ctx context.Context, delay time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(delay):
-	}
-	return ctx.Err() == nil
 }

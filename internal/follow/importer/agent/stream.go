@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
@@ -74,7 +75,7 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 	a.stream, a.verifier = s, v
 	a.tasks.Go(func() { v.run(life) })
 	a.tasks.Go(func() {
-		for s.observe(life); sleep(life, observeInterval); {
+		for s.observe(life); backoff.Sleep(life, observeInterval); {
 			s.observe(life)
 		}
 	})

@@ -71,7 +71,7 @@ func (v *verifier) report(into *control.Report) error {
 }
 
 func (v *verifier) run(ctx context.Context) {
-	for failures := 0; sleep(ctx, observeInterval); {
+	for failures := 0; backoff.Sleep(ctx, observeInterval); {
 		state, s := v.due(), v.stream.state()
 		if state == nil || s.problem != nil || s.lag == nil || *s.lag > maxLagToCompare {
 			continue

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const writesInterval = 2 * time.Second
@@ -49,7 +50,7 @@ func (a *Agent) watchWrites(ctx, life context.Context, status mysqlv1.ImportStat
 }
 
 func (w *writeWatch) run(ctx context.Context, source *outside.Server, from outside.Point) {
-	for w.written == "" && sleep(ctx, writesInterval) {
+	for w.written == "" && backoff.Sleep(ctx, writesInterval) {
 		var change *outside.Change
 		now, err := source.Point(ctx, source.DB)
 		if err == nil && now.UUID != from.UUID {

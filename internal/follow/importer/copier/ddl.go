@@ -13,6 +13,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -74,10 +75,8 @@ func (w *ddlWatch) scanWithRetries(ctx context.Context) error {
 		if err == nil || errors.Is(err, errAltered) || failures == ddlFailures {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, ddlInterval) {
 			return err
-		case <-time.After(ddlInterval):
 		}
 	}
 }

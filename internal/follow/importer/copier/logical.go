@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -109,10 +110,8 @@ func (j *job) snapshot(ctx context.Context, s schema) (*outside.Snapshot, error)
 			return snapshot, err
 		}
 		j.Log.Info("The source could not be locked", "cause", err.Error())
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, max(time.Second, lockPause*time.Since(tried))) {
 			return nil, context.Cause(ctx)
-		case <-time.After(max(time.Second, lockPause*time.Since(tried))):
 		}
 	}
 }

@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/call"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -163,7 +164,7 @@ func (a *Agent) local(extra gtid.Set) (own gtid.Set) {
 
 // every repeats work at one of two intervals, from the operator's first request on.
 func (a *Agent) every(ctx context.Context, normal, urgent time.Duration, work func(context.Context)) {
-	for last := (time.Time{}); sleep(ctx, tick); {
+	for last := (time.Time{}); backoff.Sleep(ctx, tick); {
 		var due bool
 		a.locked(func() {
 			isUrgent := a.request.Urgent && time.Since(a.requested) < operatorTimeout
@@ -174,13 +175,4 @@ func (a *Agent) every(ctx context.Context, normal, urgent time.Duration, work fu
 			work(ctx)
 		}
 	}
-}
-
-// sleep reports whether the context is still active.
-func sleep(ctx context.Context, delay time.Duration) bool {
-	select {
-	case <-ctx.Done():
-	case <-time.After(delay):
-	}
-	return ctx.Err() == nil
 }

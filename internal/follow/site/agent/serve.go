@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 // This file answers the other site.
@@ -51,7 +52,7 @@ func (a *Agent) startLink(ctx context.Context, tasks *sync.WaitGroup) error {
 // closeOnNewKey keeps a session from outlasting the key that has opened it.
 func (a *Agent) closeOnNewKey(ctx context.Context, socket net.Conn) {
 	old, _ := os.ReadFile(a.Task.Site.KeyFile) // after an error, the session is closed
-	for sleep(ctx, time.Second) {
+	for backoff.Sleep(ctx, time.Second) {
 		if key, err := os.ReadFile(a.Task.Site.KeyFile); err == nil && !bytes.Equal(key, old) {
 			_ = socket.Close() // the handler returns
 		}
@@ -98,7 +99,7 @@ func (a *Agent) serveBinlogs(ctx context.Context, conn net.Conn) error {
 	defer cancel()
 	go func() {
 		defer session.Close()
-		for sleep(ctx, 5*tick) && a.lastRequest().Primary == name {
+		for backoff.Sleep(ctx, 5*tick) && a.lastRequest().Primary == name {
 			continue
 		}
 	}()

@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 // This file feeds the primary of a standby.
@@ -99,7 +100,7 @@ func (a *Agent) follow(ctx context.Context, to feed.Follower, r route, rerouted 
 		}
 	}()
 	tail := &repository.Tail{Repository: a.archive, Timeline: r.timeline}
-	for wait := time.Duration(0); sleep(ctx, wait) && !to.Broken(); {
+	for wait := time.Duration(0); backoff.Sleep(ctx, wait) && !to.Broken(); {
 		var problem feed.Problem
 		if wait = retryInterval; r.stream {
 			problem = a.readStream(ctx, to, r)
