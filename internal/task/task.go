@@ -113,6 +113,16 @@ type Cluster struct {
 	Variables map[string]string `json:"variables,omitempty"`
 }
 
+// Instance returns the instance with a name.
+func (c Cluster) Instance(name string) (Instance, error) {
+	for _, one := range c.Instances {
+		if one.Name == name {
+			return one, nil
+		}
+	}
+	return Instance{}, fmt.Errorf("the cluster has no instance %q", name)
+}
+
 // Instance is the address of one instance.
 type Instance struct {
 	Name        string `json:"name"`

@@ -12,7 +12,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -57,11 +56,7 @@ func dump(ctx context.Context, request dumpRequest, consume func(*binlog.Stream)
 }
 
 func (r dumpRequest) run(ctx context.Context, consume func(*binlog.Stream) error) error {
-	login, err := r.client.Login(ctx, r.instance, naming.AccountCatchup)
-	if err != nil {
-		return err
-	}
-	c, err := dial(ctx, login)
+	c, err := r.client.Dial(ctx, r.instance, naming.AccountCatchup, loginTimeout)
 	if err != nil {
 		return err
 	}
@@ -86,12 +81,4 @@ func (r dumpRequest) run(ctx context.Context, consume func(*binlog.Stream) error
 		return err
 	}
 	return consume(stream)
-}
-
-func dial(ctx context.Context, login source.Login) (*protocol.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, loginTimeout)
-	defer cancel()
-	return protocol.Dial(ctx, protocol.Login{
-		Address: login.Address, User: login.User, Password: login.Password, TLS: login.TLS,
-	})
 }

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
-	"slices"
 	"strings"
 	"time"
 
@@ -93,12 +92,11 @@ func (b clusterBackup) withDonor(ctx context.Context, use func(context.Context, 
 }
 
 func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gtid.Set) (donor, error) {
-	i := slices.IndexFunc(b.Task.Cluster.Instances, func(one task.Instance) bool { return one.Name == name })
-	if i < 0 {
-		return donor{}, errors.New("it is not an instance of the cluster")
+	instance, err := b.Task.Cluster.Instance(name)
+	if err != nil {
+		return donor{}, err
 	}
-	d := donor{Instance: b.Task.Cluster.Instances[i]}
-	var err error
+	d := donor{Instance: instance}
 	if d.db, err = b.client.DB(ctx, d.Instance, naming.AccountBackup); err != nil {
 		return donor{}, err
 	}

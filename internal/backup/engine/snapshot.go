@@ -9,7 +9,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"slices"
 	"strings"
 	"time"
 
@@ -160,11 +159,11 @@ func (b clusterBackup) watchDonor(ctx context.Context, manifest *plan.Manifest) 
 }
 
 func (b clusterBackup) connectDonor(ctx context.Context, name string, committed gtid.Set) (watch *donorWatch, err error) {
-	i := slices.IndexFunc(b.Task.Cluster.Instances, func(one task.Instance) bool { return one.Name == name })
-	if i < 0 {
-		return nil, errors.New("it is not an instance of the cluster")
+	instance, err := b.Task.Cluster.Instance(name)
+	if err != nil {
+		return nil, err
 	}
-	watch = &donorWatch{donor: donor{Instance: b.Task.Cluster.Instances[i]}}
+	watch = &donorWatch{donor: donor{Instance: instance}}
 	if watch.db, err = b.client.DB(ctx, watch.Instance, naming.AccountBackup); err != nil {
 		return nil, err
 	}

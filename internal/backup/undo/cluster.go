@@ -10,8 +10,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
@@ -78,17 +76,12 @@ func (c Cluster) Connect(ctx context.Context) (*Primary, error) {
 }
 
 func (c Cluster) openLoader(ctx context.Context, instance task.Instance) (tables.Target, error) {
-	login, err := c.Client.Login(ctx, instance, naming.AccountBackup)
-	if err != nil {
-		return tables.Target{}, err
-	}
 	password, err := os.ReadFile(c.PasswordFile)
 	if err != nil {
 		return tables.Target{}, task.Permanent(fmt.Errorf("read the password of %s: %w", naming.AccountLoader, err))
 	}
-	config := mysql.NewConfig()
-	config.Net, config.Addr, config.TLS, config.Timeout = "tcp", login.Address, login.TLS, dialTimeout
-	config.User, config.Passwd = naming.AccountLoader, strings.TrimSpace(string(password))
+	config := c.Client.Config(ctx, instance, naming.AccountLoader, strings.TrimSpace(string(password)))
+	config.Timeout = dialTimeout
 	return tables.OpenTarget(config)
 }
 

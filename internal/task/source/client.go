@@ -17,6 +17,7 @@ import (
 	"google.golang.org/grpc"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -63,54 +64,71 @@ func (c *Client) managerTLS(instance task.Instance) *tls.Config {
 	return pki.ClientTLS(certificates(c.cluster.CredentialsDir), pki.AcceptOnly(identity), time.Now)
 }
 
-// Login is what a MySQL client needs to connect to an instance.
-type Login struct {
-	Address, User, Password string
-	TLS                     *tls.Config
+// password returns the current password of naming.AccountBackup or naming.AccountCatchup.
+func (c *Client) password(account string) (string, error) {
+	secret, err := ReadCredentials(c.cluster.CredentialsDir)
+	switch account {
+	case naming.AccountBackup:
+		return secret.BackupPassword, err
+	case naming.AccountCatchup:
+		return secret.CatchupPassword, err
+	}
+	return "", fmt.Errorf("backup pods have no password for the account %q", account)
 }
 
-// Login returns the current login of naming.AccountBackup or naming.AccountCatchup.
-func (c *Client) Login(ctx context.Context, instance task.Instance, account string) (Login, error) {
-	secret, err := ReadCredentials(c.cluster.CredentialsDir)
-	if err != nil {
-		return Login{}, err
-	}
-	password, ok := map[string]string{
-		naming.AccountBackup: secret.BackupPassword, naming.AccountCatchup: secret.CatchupPassword,
-	}[account]
-	if !ok {
-		return Login{}, fmt.Errorf("backup pods have no password for the account %q", account)
-	}
-	config := c.managerTLS(instance)
+// Config returns the driver's configuration for any account on an instance.
+func (c *Client) Config(ctx context.Context, instance task.Instance, user, password string) *mysql.Config {
+	config := mysql.NewConfig()
+	config.Net, config.Addr = "tcp", net.JoinHostPort(instance.Host, strconv.Itoa(instance.MySQLPort))
+	config.User, config.Passwd = user, password
+	config.Timeout, config.TLS = dialTimeout, c.managerTLS(instance)
 	// The cluster's tls_version may exclude TLS 1.3.
-	config.MinVersion, config.NextProtos = tls.VersionTLS12, nil
-	config.VerifyConnection = c.acceptUserCertificate(ctx, instance, config.VerifyConnection)
-	address := net.JoinHostPort(instance.Host, strconv.Itoa(instance.MySQLPort))
-	return Login{Address: address, User: account, Password: password, TLS: config}, nil
+	config.TLS.MinVersion, config.TLS.NextProtos = tls.VersionTLS12, nil
+	config.TLS.VerifyConnection = c.acceptUserCertificate(ctx, instance, config.TLS.VerifyConnection)
+	return config
+}
+
+// Dial logs in as naming.AccountBackup or naming.AccountCatchup, for the commands that the driver lacks.
+func (c *Client) Dial(ctx context.Context, instance task.Instance, account string, timeout time.Duration) (*protocol.Conn, error) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	password, err := c.password(account)
+	if err != nil {
+		return nil, err
+	}
+	config := c.Config(ctx, instance, account, password)
+	return protocol.Dial(ctx, protocol.Login{Address: config.Addr, User: account, Password: password, TLS: config.TLS})
 }
 
 // DB returns a connection pool for naming.AccountBackup or naming.AccountCatchup, which the caller must close. It does
 // not connect yet.
 func (c *Client) DB(ctx context.Context, instance task.Instance, account string) (*sql.DB, error) {
-	login, err := c.Login(ctx, instance, account)
-	if err != nil {
-		return nil, err
-	}
-	config := mysql.NewConfig()
-	config.Net, config.Addr, config.User, config.TLS = "tcp", login.Address, login.User, login.TLS
-	config.Timeout, config.InterpolateParams, config.Params = dialTimeout, true, sessionVariables()
-	config.Logger = &mysql.NopLogger{} // errors are returned
-	err = config.Apply(mysql.BeforeConnect(func(ctx context.Context, next *mysql.Config) error {
-		current, err := c.Login(ctx, instance, account)
-		next.Passwd = current.Password
+	return c.pool(ctx, instance, account, OpenPool)
+}
+
+// pool reads the password for each connection, because the Secret is updated in place.
+func (c *Client) pool(ctx context.Context, instance task.Instance, account string, open Opener) (*sql.DB, error) {
+	config := c.Config(ctx, instance, account, "")
+	err := config.Apply(mysql.BeforeConnect(func(_ context.Context, next *mysql.Config) (err error) {
+		next.Passwd, err = c.password(account)
 		return err
 	}))
 	if err != nil {
 		return nil, fmt.Errorf("configure the connection to %s: %w", instance.Name, err)
 	}
+	return open(config)
+}
+
+// Opener creates a connection pool, and determines the settings of its sessions.
+type Opener func(*mysql.Config) (*sql.DB, error)
+
+// OpenPool is the Opener for sessions that read the state of a server.
+func OpenPool(config *mysql.Config) (*sql.DB, error) {
+	config.InterpolateParams, config.Params = true, sessionVariables()
+	config.Logger = &mysql.NopLogger{} // errors are returned
 	connector, err := mysql.NewConnector(config)
 	if err != nil {
-		return nil, fmt.Errorf("configure the connection to %s: %w", instance.Name, err)
+		return nil, fmt.Errorf("configure the connection to %s: %w", config.Addr, err)
 	}
 	return sql.OpenDB(connector), nil
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/call"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 // Agent runs task.KindFeed.
@@ -24,7 +25,7 @@ type Agent struct {
 	Log         logr.Logger
 
 	credentials outside.Credentials
-	primary     primary
+	primary     source.Tracker
 	tasks       sync.WaitGroup
 
 	// mu serializes the requests, which create the remaining fields when they first need them.
@@ -63,7 +64,7 @@ func (a *Agent) handle(life context.Context, r control.Request) (report control.
 func (a *Agent) step(life context.Context, r control.Request, report *control.Report) error {
 	ctx, cancel := context.WithTimeout(life, call.WorkTimeout)
 	defer cancel()
-	if err := a.primary.moveTo(ctx, *a.Task.Cluster, r); err != nil {
+	if err := a.trackPrimary(ctx, r); err != nil {
 		return err
 	}
 	switch r.Status.Step { //nolint:exhaustive // the pod does not exist in the earlier steps
@@ -116,7 +117,7 @@ func (a *Agent) close() {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	a.tasks.Wait()
-	a.primary.close()
+	a.primary.Close()
 	if a.source != nil {
 		_ = a.source.DB.Close() // the process ends
 	}

@@ -72,7 +72,7 @@ func (v *verifier) compareLocking(ctx context.Context, locked []check.Table, loc
 		}
 		original <- readContent(ctx, from, name, v.progress.Add)
 	}()
-	conn, err := s.primary.pool().Conn(ctx)
+	conn, err := s.primary.Pool().Conn(ctx)
 	if err != nil {
 		return "", err
 	}

@@ -44,7 +44,7 @@ func (a *Agent) fence(ctx context.Context, status mysqlv1.ImportStatus, report *
 	if err != nil {
 		return err
 	}
-	applied, err := awaitApplied(ctx, a.primary.pool(), history)
+	applied, err := awaitApplied(ctx, a.primary.Pool(), history)
 	if err != nil {
 		return err
 	}
@@ -83,7 +83,7 @@ func (a *Agent) confirmEnd(ctx context.Context, end outside.Point) error {
 
 // checkXA asks the cluster, which has the same prepared transactions, because the account on the source may not.
 func (a *Agent) checkXA(ctx context.Context) error {
-	db, err := a.importer()
+	db, err := a.importer(ctx)
 	if err != nil {
 		return err
 	}
@@ -95,12 +95,12 @@ func (a *Agent) checkXA(ctx context.Context) error {
 	return err
 }
 
-func (a *Agent) importer() (*sql.DB, error) {
+func (a *Agent) importer(ctx context.Context) (*sql.DB, error) {
 	password, err := os.ReadFile(a.Task.Import.ImporterPasswordFile)
 	if err != nil {
 		return nil, err
 	}
-	return a.primary.openAs(naming.AccountImporter, string(password))
+	return a.primary.OpenAs(ctx, naming.AccountImporter, string(password))
 }
 
 // unfence leaves another server alone, which may be read-only for a reason of its own.

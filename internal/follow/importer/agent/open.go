@@ -19,7 +19,7 @@ import (
 
 // open waits until the primary accepts writes, and applies what the feed does not carry.
 func (a *Agent) open(ctx, life context.Context, r control.Request, report *control.Report) error {
-	state, err := tables.QueryRow(ctx, a.primary.pool(), "SELECT @@read_only")
+	state, err := tables.QueryRow(ctx, a.primary.Pool(), "SELECT @@read_only")
 	if err != nil {
 		return err
 	}
@@ -27,7 +27,7 @@ func (a *Agent) open(ctx, life context.Context, r control.Request, report *contr
 		// After a failover, the new primary may need the last transactions again.
 		return errors.Join(errors.New("waiting for the primary to accept writes"), a.startStream(ctx, life, r.Status))
 	}
-	released, err := imported.IsReleased(ctx, a.primary.pool())
+	released, err := imported.IsReleased(ctx, a.primary.Pool())
 	if err == nil && !released {
 		// Many accounts take longer than the operator waits. Its next request then finds the work done.
 		ctx, cancel := context.WithTimeout(life, finishTimeout)
@@ -41,7 +41,7 @@ func (a *Agent) open(ctx, life context.Context, r control.Request, report *contr
 const finishTimeout = 2 * time.Minute
 
 func (a *Agent) finish(ctx context.Context, r control.Request) error {
-	db, err := a.importer()
+	db, err := a.importer(ctx)
 	if err != nil {
 		return err
 	}

@@ -4,20 +4,14 @@ package agent
 
 import (
 	"context"
-	"database/sql"
 	"errors"
 	"fmt"
-	"sync/atomic"
 	"time"
 
-	mysqldriver "github.com/go-sql-driver/mysql"
-
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
-	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
-	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
@@ -28,48 +22,16 @@ const (
 	applyInterval = 20 * time.Millisecond
 )
 
-// primary reads the instance that the operator has named last. Only pool and its users are safe for concurrent use.
-type primary struct {
-	instance task.Instance
-	client   *source.Client
-	login    source.Login
-	db       atomic.Pointer[sql.DB]
-}
-
-func (p *primary) moveTo(ctx context.Context, cluster task.Cluster, r control.Request) (err error) {
-	if p.client == nil {
-		if p.client, err = source.New(cluster, r.ClusterUID); err != nil {
+// trackPrimary creates the client at the first request, because the task lacks the cluster's UID.
+func (a *Agent) trackPrimary(ctx context.Context, r control.Request) error {
+	if a.primary.Client == nil {
+		client, err := source.New(*a.Task.Cluster, r.ClusterUID)
+		if err != nil {
 			return err
 		}
+		a.primary = source.Tracker{Client: client, Open: tables.OpenReader}
 	}
-	login, err := p.client.Login(ctx, r.Primary, naming.AccountBackup)
-	if err != nil || r.Primary == p.instance && login.Password == p.login.Password {
-		return err
-	}
-	p.instance, p.login = r.Primary, login
-	db, err := p.openAs(login.User, login.Password)
-	if err != nil {
-		return err
-	}
-	if old := p.db.Swap(db); old != nil {
-		go old.Close() //nolint:errcheck // it waits for statements, which may hang on a failed node
-	}
-	return nil
-}
-
-func (p *primary) openAs(user, password string) (*sql.DB, error) {
-	config := mysqldriver.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "tcp", p.login.Address, user, password
-	config.TLS, config.Timeout = p.login.TLS, queryTimeout
-	return tables.OpenReader(config)
-}
-
-func (p *primary) pool() *sql.DB { return p.db.Load() }
-
-func (p *primary) close() {
-	if db := p.pool(); db != nil {
-		_, _ = db.Close(), p.client.Close() // the process ends
-	}
+	return a.primary.MoveTo(ctx, r.Primary, 0) // the request has no epoch
 }
 
 func executed(ctx context.Context, db tables.Querier) (gtid.Set, error) {

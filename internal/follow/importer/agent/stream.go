@@ -33,7 +33,7 @@ const (
 type stream struct {
 	*feed.Feed
 	source    *outside.Server
-	primary   *primary
+	primary   *source.Tracker
 	numbering *feed.Numbering
 
 	mu  sync.Mutex
@@ -54,7 +54,7 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 	if err := a.connect(ctx); err != nil || a.stream != nil {
 		return err
 	}
-	origin, err := imported.ReadOrigin(ctx, a.primary.pool())
+	origin, err := imported.ReadOrigin(ctx, a.primary.Pool())
 	if err != nil {
 		return fmt.Errorf("waiting for the primary: %w", err)
 	}
@@ -116,8 +116,8 @@ func (s *stream) local(extra gtid.Set) gtid.Set {
 func (s *stream) observe(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
-	applied, errPrimary := executed(ctx, s.primary.pool())
-	failures, _ := tables.Query(ctx, s.primary.pool(), feed.ApplierFailures) // errPrimary reports a failure
+	applied, errPrimary := executed(ctx, s.primary.Pool())
+	failures, _ := tables.Query(ctx, s.primary.Pool(), feed.ApplierFailures) // errPrimary reports a failure
 	point, errSource := s.source.Point(ctx, s.source.DB)
 	status := s.Status()
 	s.mu.Lock()

@@ -41,8 +41,10 @@ type Agent struct {
 	Task task.Task
 	Log  logr.Logger
 
-	primary primary
-	feed    *feed.Feed
+	// observing is held from a read of the primary until its result is stored, so that an older one cannot replace it.
+	observing sync.Mutex
+	primary   source.Tracker
+	feed      *feed.Feed
 	// archive is that of the other site, or nil.
 	archive *repository.Repository
 
@@ -60,12 +62,14 @@ type Agent struct {
 
 // Run answers the operator on a listener until the context ends.
 func (a *Agent) Run(ctx context.Context, operator net.Listener) (err error) {
+	defer a.primary.Close()
 	var tasks sync.WaitGroup
 	defer tasks.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	a.rerouted, a.stop = make(chan struct{}), &binlog.GTIDs{}
-	if a.primary.client, err = source.New(*a.Task.Cluster, a.Task.Timeline.ID); err != nil {
+	a.primary.Open = source.OpenPool
+	if a.primary.Client, err = source.New(*a.Task.Cluster, a.Task.Timeline.ID); err != nil {
 		return err
 	}
 	a.feed, err = feed.New(feed.Config{

@@ -5,9 +5,8 @@ package agent
 import (
 	"cmp"
 	"context"
+	"database/sql"
 	"errors"
-	"fmt"
-	"sync"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -16,7 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
-	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
@@ -31,38 +30,13 @@ type sample struct {
 	failures           [][]string
 }
 
-// primary reads the instance that the operator has named last.
-type primary struct {
-	client *source.Client
-
-	// mu is held from a read until its result is stored, so that an older one cannot replace it.
-	mu    sync.Mutex
-	conn  *protocol.Conn
-	name  string
-	epoch int64
-}
-
-func (a *Agent) instance(name string) (task.Instance, error) {
-	for _, one := range a.Task.Cluster.Instances {
-		if one.Name == name {
-			return one, nil
-		}
-	}
-	return task.Instance{}, fmt.Errorf("the cluster has no instance %q", name)
-}
-
+// login opens a session that can be passed on to the other site.
 func (a *Agent) login(ctx context.Context, name, account string) (*protocol.Conn, error) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	instance, err := a.instance(name)
+	instance, err := a.Task.Cluster.Instance(name)
 	if err != nil {
 		return nil, err
 	}
-	login, err := a.primary.client.Login(ctx, instance, account)
-	if err != nil {
-		return nil, err
-	}
-	conn, err := protocol.Dial(ctx, protocol.Login{Address: login.Address, User: login.User, Password: login.Password, TLS: login.TLS})
+	conn, err := a.primary.Client.Dial(ctx, instance, account, queryTimeout)
 	if err != nil {
 		return nil, err
 	}
@@ -79,67 +53,75 @@ func query(conn *protocol.Conn, statement string) ([][]string, error) {
 	return conn.Query(statement)
 }
 
-// committed returns the set of an open primary. After a crash, a closed one may have unacknowledged transactions in it.
-func committed(conn *protocol.Conn) (gtid.Set, error) {
-	rows, err := query(conn, `SELECT @@GLOBAL.offline_mode, @@GLOBAL.gtid_executed`)
+const selectCommitted = `SELECT @@GLOBAL.offline_mode, @@GLOBAL.gtid_executed`
+
+// committed takes the result of selectCommitted, and returns the set of an open primary. After a crash, a closed one
+// may have unacknowledged transactions in it.
+func committed(rows [][]string, err error) (gtid.Set, error) {
 	if err != nil || len(rows) == 0 || rows[0][0] != "0" {
 		return gtid.Set{}, cmp.Or(err, errors.New("the primary is closed"))
 	}
 	return gtid.Parse(rows[0][1])
 }
 
-func (a *Agent) read(ctx context.Context, r site.Request) (s sample, err error) {
-	p := &a.primary
+func (a *Agent) read(ctx context.Context, r site.Request) (s sample, _ error) {
 	if r.State.Timeline == "" || r.State.Timeline != a.Task.Timeline.ID {
 		return s, errors.New("the cluster is getting its data")
 	}
-	if p.conn == nil || p.name != r.Primary || p.epoch != r.Epoch {
-		p.disconnect()
-		if p.conn, err = a.login(ctx, r.Primary, naming.AccountBackup); err != nil {
-			return s, err
-		}
-		p.name, p.epoch = r.Primary, r.Epoch
+	instance, err := a.Task.Cluster.Instance(r.Primary)
+	if err != nil {
+		return s, err
 	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	if err := a.primary.MoveTo(ctx, instance, r.Epoch); err != nil {
+		return s, err
+	}
+	conn, err := a.primary.Pool().Conn(ctx)
+	if err != nil {
+		return s, err
+	}
+	if s, err = readSample(ctx, conn, r.State.Leads()); err != nil {
+		tables.Discard(conn)
+		return s, err
+	}
+	return s, conn.Close()
+}
+
+// readSample uses one session, because mysqld could restart between two statements of a pool.
+func readSample(ctx context.Context, conn *sql.Conn, leads bool) (s sample, err error) {
 	// In this order, an XA COMMIT between the two statements is in the set.
 	var rows [][]string
-	if r.State.Leads() {
-		rows, err = query(p.conn, `XA RECOVER`)
+	if leads {
+		rows, err = tables.Query(ctx, conn, `XA RECOVER`)
 	} else {
-		s.failures, err = query(p.conn, feed.ApplierFailures)
+		s.failures, err = tables.Query(ctx, conn, feed.ApplierFailures)
 	}
 	if s.preparedXA = len(rows) > 0; err == nil {
-		s.executed, err = committed(p.conn)
+		s.executed, err = committed(tables.Query(ctx, conn, selectCommitted))
 	}
-	return s, cmp.Or(err, checkPrimary(p.conn))
+	return s, cmp.Or(err, checkPrimary(ctx, conn))
 }
 
 // checkPrimary fails on an instance that has become a replica since the operator named it. Its set may be older than
 // the standby's, which would then seem to have diverged.
-func checkPrimary(conn *protocol.Conn) error {
-	rows, err := query(conn, `SELECT 1 FROM mysql.user WHERE User = '`+naming.AccountCatchup+`' AND account_locked = 'N'`)
+func checkPrimary(ctx context.Context, conn *sql.Conn) error {
+	rows, err := tables.Query(ctx, conn, `SELECT 1 FROM mysql.user WHERE User = '`+naming.AccountCatchup+`' AND account_locked = 'N'`)
 	if err == nil && len(rows) == 0 {
-		return errors.New("the primary has changed")
+		return source.ErrReplaced
 	}
 	return err
 }
 
-func (p *primary) disconnect() {
-	if p.conn != nil {
-		p.conn.Close()
-		p.conn = nil
-	}
-}
-
 // observe takes the other site's state first. What that has and the primary lacks afterwards is then not merely newer.
 func (a *Agent) observe(ctx context.Context) {
-	a.primary.mu.Lock()
-	defer a.primary.mu.Unlock()
+	a.observing.Lock()
+	defer a.observing.Unlock()
 	var r site.Request
 	var peer *site.State
 	a.locked(func() { r, peer = a.request, a.contact.peer })
 	s, err := a.read(ctx, r)
 	if s.known = err == nil; !s.known {
-		a.primary.disconnect()
 		s.problem = "the agent cannot read the primary: " + err.Error()
 	} else if a.feed.Applied(s.executed); peer != nil && r.State.Leads() {
 		s.diverged = peer.Data().Subtract(s.executed)
@@ -169,9 +151,9 @@ func (a *Agent) commitNoOps(ctx context.Context) {
 	})
 	for interval := range missing.Intervals() {
 		interval.Last = min(interval.Last, interval.First+batch-1)
-		instance, err := a.instance(name)
+		instance, err := a.Task.Cluster.Instance(name)
 		if err == nil {
-			err = a.primary.client.CommitEmpty(ctx, instance, gtid.FromIntervals([]gtid.Interval{interval}))
+			err = a.primary.Client.CommitEmpty(ctx, instance, gtid.FromIntervals([]gtid.Interval{interval}))
 		}
 		if err != nil {
 			a.Log.Error(err, "Failed to commit the no-op transactions of the other site")

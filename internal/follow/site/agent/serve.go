@@ -103,7 +103,7 @@ func (a *Agent) serveBinlogs(ctx context.Context, conn net.Conn) error {
 			continue
 		}
 	}()
-	if _, err := committed(session); err != nil {
+	if _, err := committed(query(session, selectCommitted)); err != nil {
 		return err
 	}
 	return passOn(session, conn)
@@ -135,7 +135,7 @@ func (a *Agent) lend(ctx context.Context, conn net.Conn) error {
 		}
 	}
 	runner := engine.Runner{Task: a.Task, Log: a.Log}
-	return runner.Lend(ctx, a.primary.client, append(donors, r.Primary), func(ctx context.Context, offer link.Offer) error {
+	return runner.Lend(ctx, a.primary.Client, append(donors, r.Primary), func(ctx context.Context, offer link.Offer) error {
 		defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // the recipient gives up
 		err := link.Send(conn, link.Message{Offer: &offer})
 		if err == nil {
