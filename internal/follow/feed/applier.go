@@ -3,16 +3,45 @@
 package feed
 
 import (
+	"context"
+	"strconv"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
-// ApplierFailures selects the errors of a follower's channel.
-const ApplierFailures = `SELECT LAST_ERROR_MESSAGE, APPLYING_TRANSACTION FROM performance_schema.replication_applier_status_by_worker
+// applierFailures selects the errors of a follower's channel.
+const applierFailures = `SELECT LAST_ERROR_MESSAGE, APPLYING_TRANSACTION FROM performance_schema.replication_applier_status_by_worker
 	WHERE CHANNEL_NAME = '` + User + `' AND LAST_ERROR_NUMBER <> 0
 	UNION ALL SELECT LAST_ERROR_MESSAGE, '' FROM performance_schema.replication_applier_status_by_coordinator
 	WHERE CHANNEL_NAME = '` + User + `' AND LAST_ERROR_NUMBER <> 0`
+
+// applierTime selects the commit time of the oldest transaction that is being applied. MySQL 5.7 sends none.
+const applierTime = `SELECT FLOOR(MIN(UNIX_TIMESTAMP(APPLYING_TRANSACTION_ORIGINAL_COMMIT_TIMESTAMP)))
+	FROM performance_schema.replication_applier_status_by_worker WHERE CHANNEL_NAME = '` + User + `' AND APPLYING_TRANSACTION <> ''`
+
+// Applier is the state of a follower's channel.
+type Applier struct {
+	Failures [][]string
+	// Applying is when the source committed the oldest transaction that is being applied, or zero.
+	Applying time.Time
+}
+
+// ReadApplier asks a follower.
+func ReadApplier(ctx context.Context, db tables.Querier) (a Applier, err error) {
+	if a.Failures, err = tables.Query(ctx, db, applierFailures); err != nil {
+		return a, err
+	}
+	row, err := tables.QueryRow(ctx, db, applierTime)
+	if err != nil {
+		return a, err
+	}
+	if seconds, _ := strconv.ParseInt(row[0], 10, 64); seconds > 0 { // NULL gives 0
+		a.Applying = time.Unix(seconds, 0)
+	}
+	return a, nil
+}
 
 // failureGrace is how long an error must recur before it counts as lasting. A switchover or a broken connection also
 // stops the applier with an error, which the next attempt does not get.
@@ -26,7 +55,7 @@ type ApplierFailure struct {
 	firstSeen, lastSeen  time.Time
 }
 
-// Record takes the rows of ApplierFailures.
+// Record takes Applier.Failures.
 func (f *ApplierFailure) Record(rows [][]string, applied gtid.Set, now time.Time) {
 	if len(rows) == 0 {
 		return

@@ -23,6 +23,8 @@ const (
 	User = "keelson_feed"
 	// ServerID is the server_id of the feed and of the events that it sends. No instance may have it.
 	ServerID = 0xfeedfeed
+	// RelayWindow is the agents' Config.Window. The source holds the rest of a backlog.
+	RelayWindow = 128 << 20
 
 	// maxFollowers limits the connections that dead followers keep open at the source. It is above one, because a
 	// deposed primary and its successor would otherwise keep disconnecting each other.

@@ -13,6 +13,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 )
 
 const (
@@ -170,7 +171,9 @@ func (d *Dump) readTransaction(size int) error {
 	}
 	c := cursor{data: event[headerSize:]}
 	d.tx.decodeUntagged(&c)
-	if len(event) != shortGTIDSize && (c.short || d.tx.Length <= int64(size)) {
+	if len(event) == shortGTIDSize { // MySQL 5.7 records only the time in the header
+		d.tx.Committed = time.Unix(int64(binary.LittleEndian.Uint32(event)), 0).UTC()
+	} else if c.short || d.tx.Length <= int64(size) {
 		return fmt.Errorf("%w: a GTID event is incomplete", ErrDamaged)
 	}
 	return nil

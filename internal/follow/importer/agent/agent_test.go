@@ -11,22 +11,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 )
-
-func TestLagIncludesWhatTheFeedHasNotRead(t *testing.T) {
-	var m lagMeter
-	numbering, began := feed.Numbering{UUID: "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa"}, time.Unix(1e9, 0)
-	at := func(offset int64) binlog.Position { return binlog.Position{File: "b.1", Offset: offset} }
-	m.add(sample{at: began, position: at(100)})
-	m.add(sample{at: began.Add(9 * time.Second), position: at(200)})
-	for _, c := range []struct{ read, sent, applied, want int64 }{{50, 1, 1, -1}, {100, 2, 1, -1}, {200, 3, 2, 10}, {200, 3, 3, 1}} {
-		m.advance(feed.Status{Read: at(c.read), Sent: numbering.UpTo(c.sent)}, numbering.UpTo(c.applied))
-		if got := m.seconds(began.Add(10 * time.Second)); got == nil != (c.want < 0) || got != nil && *got != c.want {
-			t.Errorf("%+v: the lag is %v", c, got)
-		}
-	}
-}
 
 func TestRenamingATableThatDiffersDoesNotVerifyIt(t *testing.T) {
 	state, all := &mysqlv1.ImportVerification{}, []check.Table{{Database: "d", Name: "b"}, {Database: "d", Name: "c"}}

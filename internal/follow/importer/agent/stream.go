@@ -17,17 +17,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
-const (
-	// relayWindow limits the primary's relay log. The source's binlogs hold the rest of a backlog.
-	relayWindow     = 128 << 20
-	observeInterval = 250 * time.Millisecond
-)
+const observeInterval = 250 * time.Millisecond
 
 // stream is the feed, and what is known about its two ends.
 type stream struct {
@@ -37,7 +33,7 @@ type stream struct {
 	numbering *feed.Numbering
 
 	mu  sync.Mutex
-	lag lagMeter
+	lag feed.LagMeter
 	// sourceUUID is empty until the source has been read. foreign is every GTID that it has been seen with.
 	sourceUUID string
 	foreign    gtid.Set
@@ -59,7 +55,7 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 		return fmt.Errorf("waiting for the primary: %w", err)
 	}
 	s := &stream{source: a.source, primary: &a.primary, foreign: origin.GTIDSet}
-	config := feed.Config{Source: a.source.Login, Local: s.local, Window: relayWindow}
+	config := feed.Config{Source: a.source.Login, Local: s.local, Window: feed.RelayWindow, Admit: s.admit}
 	if s.numbering = numberingOf(origin, status.Checkpoints); s.numbering != nil {
 		config.Numbering, config.Source.UUID = s.numbering, origin.SourceUUID
 	}
@@ -113,22 +109,29 @@ func (s *stream) local(extra gtid.Set) gtid.Set {
 	return extra
 }
 
+func (s *stream) admit(tx *binlog.Transaction) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.lag.AddTransaction(tx)
+	return true
+}
+
 func (s *stream) observe(ctx context.Context) {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	applied, errPrimary := executed(ctx, s.primary.Pool())
-	failures, _ := tables.Query(ctx, s.primary.Pool(), feed.ApplierFailures) // errPrimary reports a failure
+	applier, _ := feed.ReadApplier(ctx, s.primary.Pool()) // errPrimary reports a failure
 	point, errSource := s.source.Point(ctx, s.source.DB)
 	status := s.Status()
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if s.unreachable = cmp.Or(errPrimary, errSource); errSource == nil {
 		s.sourceUUID, s.foreign = point.UUID, s.foreign.Union(point.Executed)
-		next := sample{at: point.At, position: point.Position}
 		if s.numbering == nil {
-			next.set = &point.Executed
+			s.lag.AddState(point.At, point.Executed)
+		} else {
+			s.lag.AddPosition(point.At, point.Position)
 		}
-		s.lag.add(next)
 	}
 	if status.State == feed.Diverged {
 		s.divergences++
@@ -136,9 +139,9 @@ func (s *stream) observe(ctx context.Context) {
 	if errPrimary == nil {
 		s.applied = applied
 		s.Applied(applied)
-		s.lag.advance(status, applied)
-		s.failure.ForgetIfPassed(applied, s.lag.reached)
-		s.failure.Record(failures, applied, time.Now())
+		s.lag.Advance(status, applied, applier.Applying)
+		s.failure.ForgetIfPassed(applied, s.lag.Reached())
+		s.failure.Record(applier.Failures, applied, time.Now())
 	}
 }
 
@@ -155,7 +158,7 @@ func (s *stream) state() streamState {
 	status := s.Status()
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	state := streamState{lag: s.lag.seconds(time.Now()), sourceUUID: s.sourceUUID, divergences: s.divergences}
+	state := streamState{lag: s.lag.SinceCurrent(time.Now()), sourceUUID: s.sourceUUID, divergences: s.divergences}
 	state.problem = cmp.Or(applierProblem(s.failure), feedProblem(status), s.unreachable)
 	if s.numbering != nil && !s.applied.IsEmpty() {
 		for _, c := range s.numbering.Essential(status.Checkpoints, s.applied) {

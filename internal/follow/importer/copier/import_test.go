@@ -13,6 +13,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
@@ -210,6 +211,28 @@ func (r *rig) hasAccountsAndPrograms(t *testing.T) {
 	} {
 		expectValue(t, r.primary(), query, want)
 	}
+}
+
+func TestImportReportsTheAgeOfItsBacklog(t *testing.T) {
+	r := newRig(t, legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t)}))
+	r.source.Exec(t, "CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY); INSERT INTO shop.t VALUES (1)")
+	r.run(t, task.KindImportCopy)
+	r.source.Exec(t, fmt.Sprintf("SET original_commit_timestamp = %d; DELETE FROM shop.t", time.Now().Add(-time.Hour).UnixMicro()))
+	blocker, err := r.primary().Conn(t.Context())
+	must(t, err)
+	defer tables.Discard(blocker)
+	must(t, tables.Exec(t.Context(), blocker, "BEGIN", "SELECT * FROM shop.t FOR SHARE"))
+	r.follow(t)
+	for _, when := range []string{"after the copy", "after a restart"} {
+		if lag := *r.sync(t, func(report control.Report) bool { return report.LagSeconds != nil }).LagSeconds; lag/3600 != 1 {
+			t.Errorf("%s, the lag is %d s, want an hour", when, lag)
+		}
+		r.restartAgent(t)
+	}
+	must(t, tables.Exec(t.Context(), blocker, "ROLLBACK"))
+	r.sync(t, func(report control.Report) bool {
+		return report.LagSeconds != nil && *report.LagSeconds < control.MaxLag
+	})
 }
 
 func TestJobRefusesWhatItCannotCopyExactly(t *testing.T) {

@@ -28,8 +28,6 @@ import (
 )
 
 const (
-	// relayWindow limits the primary's relay log. The other site holds the rest of a backlog.
-	relayWindow = 128 << 20
 	// tick is how often a periodic task checks whether it is due.
 	tick = 50 * time.Millisecond
 	// operatorTimeout is the age of the last request at which the operator counts as absent.
@@ -73,7 +71,7 @@ func (a *Agent) Run(ctx context.Context, operator net.Listener) (err error) {
 		return err
 	}
 	a.feed, err = feed.New(feed.Config{
-		Source: feed.Source{Session: a.openBinlogs}, Local: a.local, Window: relayWindow, Supply: a.supply, Admit: a.admit,
+		Source: feed.Source{Session: a.openBinlogs}, Local: a.local, Window: feed.RelayWindow, Supply: a.supply, Admit: a.admit,
 	})
 	if err != nil {
 		return err
@@ -143,7 +141,7 @@ func (a *Agent) state() site.State {
 	if s.Diverged = a.sample.diverged; a.route != (route{}) {
 		s.Transport, s.Problem = a.progress.describe(now)
 		if a.contact.silence(now) == "" {
-			s.LagSeconds = new(a.progress.lag.seconds(now))
+			s.LagSeconds = a.progress.lag.OldestMissing(now)
 		}
 	}
 	return s

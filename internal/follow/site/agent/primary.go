@@ -27,7 +27,7 @@ type sample struct {
 	problem            string
 	executed, diverged gtid.Set
 	preparedXA         bool
-	failures           [][]string
+	applier            feed.Applier
 }
 
 // login opens a session that can be passed on to the other site.
@@ -95,7 +95,7 @@ func readSample(ctx context.Context, conn *sql.Conn, leads bool) (s sample, err 
 	if leads {
 		rows, err = tables.Query(ctx, conn, `XA RECOVER`)
 	} else {
-		s.failures, err = tables.Query(ctx, conn, feed.ApplierFailures)
+		s.applier, err = feed.ReadApplier(ctx, conn)
 	}
 	if s.preparedXA = len(rows) > 0; err == nil {
 		s.executed, err = committed(tables.Query(ctx, conn, selectCommitted))

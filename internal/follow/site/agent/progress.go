@@ -25,8 +25,10 @@ const (
 type progress struct {
 	reading
 	drain
-	lag     lagMeter
-	applier feed.ApplierFailure
+	// lag refers to one timeline of the other site.
+	lag      feed.LagMeter
+	timeline string
+	applier  feed.ApplierFailure
 	// sent is what the primary has received, as of sentAt when it last grew. idle is true if it has applied all of that.
 	sent            gtid.Set
 	sentAt          time.Time
@@ -70,7 +72,7 @@ func (p *progress) observe(now time.Time, s sample, status feed.Status, peer *si
 	p.idle = p.connected && s.executed.Contains(status.Sent)
 	var current time.Time
 	if peer != nil && peer.Executed != nil {
-		if p.lag.addState(peer); s.executed.Contains(peer.Data()) && p.idle {
+		if p.addState(peer); s.executed.Contains(peer.Data()) && p.idle {
 			current = peer.Time
 		}
 		if p.goal == nil && peer.Time.Sub(p.began) > drainGrace {
@@ -78,9 +80,17 @@ func (p *progress) observe(now time.Time, s sample, status feed.Status, peer *si
 		}
 	}
 	p.reached = p.goal != nil && s.executed.Contains(*p.goal)
-	p.lag.advance(s.executed)
+	p.lag.Advance(status, s.executed, s.applier.Applying)
 	p.applier.ForgetIfPassed(s.executed, current)
-	p.applier.Record(s.failures, s.executed, now)
+	p.applier.Record(s.applier.Failures, s.executed, now)
+}
+
+func (p *progress) addState(peer *site.State) {
+	if peer.Timeline != p.timeline {
+		p.lag, p.timeline = feed.LagMeter{}, peer.Timeline
+	}
+	p.lag.ForgetLost(peer.Time, *peer.Executed)
+	p.lag.AddState(peer.Time, peer.Data())
 }
 
 func (p *progress) describe(now time.Time) (transport, problem string) {

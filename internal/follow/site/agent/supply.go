@@ -165,7 +165,7 @@ func (r archiveReads) Write(p []byte) (int, error) {
 func (a *Agent) admit(tx *binlog.Transaction) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	a.progress.lag.addTransaction(tx)
+	a.progress.lag.AddTransaction(tx)
 	a.progress.stopped = a.stop.Contains(tx.GTID)
 	if delay := a.delay(); delay > 0 && time.Since(tx.Committed) < delay {
 		return false
