@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -39,8 +40,6 @@ type clusterBackup struct {
 func (b clusterBackup) primaryWith(ctx context.Context, set gtid.Set) (source.Primary, error) {
 	ctx, cancel := context.WithTimeout(ctx, primaryTimeout)
 	defer cancel()
-	tick := time.NewTicker(primaryPoll)
-	defer tick.Stop()
 	var last error
 	for {
 		primary, err := b.client.OpenPrimary(ctx)
@@ -54,10 +53,8 @@ func (b clusterBackup) primaryWith(ctx context.Context, set gtid.Set) (source.Pr
 		if last == nil || ctx.Err() == nil {
 			last = err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, primaryPoll) {
 			return primary, last
-		case <-tick.C:
 		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -60,15 +61,8 @@ func (r Runner) pinAll(ctx context.Context, repo *repository.Repository) *pinner
 }
 
 func (p *pinner) renew(ctx context.Context) {
-	tick := time.NewTicker(pinRenewal)
-	defer tick.Stop()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-			p.write(ctx)
-		}
+	for backoff.Sleep(ctx, pinRenewal) {
+		p.write(ctx)
 	}
 }
 

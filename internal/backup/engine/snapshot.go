@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -109,8 +110,6 @@ func stalledSnapshot(own task.SnapshotState) error {
 }
 
 func (b clusterBackup) awaitSnapshot(ctx context.Context, wait *snapshotWait) (own task.SnapshotState, err error) {
-	tick := time.NewTicker(snapshotPoll)
-	defer tick.Stop()
 	for {
 		snapshots, err := task.ReadSnapshots(b.Task.SnapshotsFile)
 		if err != nil {
@@ -122,10 +121,8 @@ func (b clusterBackup) awaitSnapshot(ctx context.Context, wait *snapshotWait) (o
 		if done, err := wait.done(own, time.Now()); done || err != nil {
 			return own, err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, snapshotPoll) {
 			return own, fmt.Errorf("wait for the VolumeSnapshot: %w", context.Cause(ctx))
-		case <-tick.C:
 		}
 	}
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/watchdog"
 )
@@ -53,15 +54,9 @@ func (r Runner) supervise(ctx context.Context) error {
 }
 
 func (r Runner) watchVolume(ctx context.Context) {
-	tick := time.NewTicker(volumeInterval)
-	defer tick.Stop()
-	for {
+	r.measureVolume()
+	for backoff.Sleep(ctx, volumeInterval) {
 		r.measureVolume()
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
 	}
 }
 

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
@@ -74,8 +75,6 @@ func (l *Log) Apply(ctx context.Context, db *sql.DB, progress func(done, total i
 
 func (l *Log) wait(ctx context.Context, db *sql.DB, progress func(done, total int64)) error {
 	added := l.Added()
-	tick := time.NewTicker(pollInterval)
-	defer tick.Stop()
 	active, lastCount := time.Now(), int64(0)
 	for {
 		state, err := readApplier(ctx, db)
@@ -93,10 +92,8 @@ func (l *Log) wait(ctx context.Context, db *sql.DB, progress func(done, total in
 		if err := state.failure(missing, time.Since(active)); err != nil {
 			return err
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, pollInterval) {
 			return fmt.Errorf("apply binlogs: %w", context.Cause(ctx))
-		case <-tick.C:
 		}
 	}
 }

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -131,10 +132,7 @@ func Serve(ctx context.Context, listener net.Listener, handle func(net.Conn)) {
 	for ctx.Err() == nil {
 		socket, err := listener.Accept()
 		if err != nil {
-			select {
-			case <-ctx.Done():
-			case <-time.After(time.Second):
-			}
+			backoff.Sleep(ctx, time.Second)
 			continue
 		}
 		group.Go(func() {
