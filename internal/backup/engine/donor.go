@@ -66,42 +66,50 @@ type donor struct {
 	lease source.Lease
 }
 
-// withDonor leases the first donor that is available and holds everything committed so far. The context of use ends if
-// the donor takes the lease back.
+// withDonor leases a donor. The context of use ends if the donor takes the lease back.
 func (b clusterBackup) withDonor(ctx context.Context, use func(context.Context, donor) error) error {
-	primary, err := b.primaryWith(ctx, gtid.Set{})
+	d, err := b.chooseDonor(ctx, func(d *donor) (err error) {
+		if err = b.client.WriteCAFile(ctx, d.Instance, b.donorCAFile()); err == nil {
+			d.lease, err = b.client.Lease(ctx, d.Instance)
+		}
+		return err
+	})
 	if err != nil {
 		return err
 	}
-	var refusals []string
-	for _, name := range b.Task.Backup.Donors {
-		d, err := b.leaseDonor(ctx, name, primary.Executed)
-		if err == nil {
-			b.Log.Info("Leased donor", naming.LogInstance, name)
-			return d.use(ctx, use)
-		}
-		if task.IsPermanent(err) {
-			return err
-		}
-		refusals = append(refusals, name+": "+err.Error())
-	}
-	return fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
+	return d.use(ctx, use)
 }
 
-func (b clusterBackup) leaseDonor(ctx context.Context, name string, committed gtid.Set) (donor, error) {
-	instance, err := b.Task.Cluster.Instance(name)
+// chooseDonor returns the first donor that holds everything committed so far, and for which prepare succeeds.
+func (b clusterBackup) chooseDonor(ctx context.Context, prepare func(*donor) error) (donor, error) {
+	primary, err := b.primaryWith(ctx, gtid.Set{})
 	if err != nil {
 		return donor{}, err
 	}
-	d := donor{Instance: instance}
+	var refusals []string
+	for _, name := range b.Task.Backup.Donors {
+		d, err := b.connectDonor(ctx, name, primary.Executed, prepare)
+		if err == nil {
+			b.Log.Info("Chose donor", naming.LogInstance, name)
+			return d, nil
+		}
+		if task.IsPermanent(err) {
+			return donor{}, err
+		}
+		refusals = append(refusals, name+": "+err.Error())
+	}
+	return donor{}, fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
+}
+
+func (b clusterBackup) connectDonor(ctx context.Context, name string, committed gtid.Set, prepare func(*donor) error) (d donor, err error) {
+	if d.Instance, err = b.Task.Cluster.Instance(name); err != nil {
+		return donor{}, err
+	}
 	if d.db, err = b.client.DB(ctx, d.Instance, naming.AccountBackup); err != nil {
 		return donor{}, err
 	}
 	if err = d.catchUp(ctx, committed); err == nil {
-		err = b.client.WriteCAFile(ctx, d.Instance, b.donorCAFile())
-	}
-	if err == nil {
-		d.lease, err = b.client.Lease(ctx, d.Instance)
+		err = prepare(&d)
 	}
 	if err != nil {
 		return donor{}, errors.Join(err, d.db.Close())

@@ -9,12 +9,10 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/archive"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -134,43 +132,22 @@ type donorWatch struct {
 	conn *sql.Conn
 }
 
-// watchDonor connects to the first donor that is available and holds everything committed so far.
+// watchDonor opens a session on a donor, and describes that donor in the manifest.
 func (b clusterBackup) watchDonor(ctx context.Context, manifest *plan.Manifest) (*donorWatch, error) {
-	primary, err := b.primaryWith(ctx, gtid.Set{})
-	if err != nil {
-		return nil, err
-	}
-	var refusals []string
-	for _, name := range b.Task.Backup.Donors {
-		watch, err := b.connectDonor(ctx, name, primary.Executed)
-		if err == nil {
-			if err = watch.describe(ctx, manifest); err == nil {
-				b.Log.Info("Chose donor", naming.LogInstance, name)
-				return watch, nil
-			}
-			watch.close()
+	var conn *sql.Conn
+	d, err := b.chooseDonor(ctx, func(d *donor) (err error) {
+		if conn, err = d.db.Conn(ctx); err != nil {
+			return err
 		}
-		refusals = append(refusals, name+": "+err.Error())
-	}
-	return nil, fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
-}
-
-func (b clusterBackup) connectDonor(ctx context.Context, name string, committed gtid.Set) (watch *donorWatch, err error) {
-	instance, err := b.Task.Cluster.Instance(name)
+		if err := d.describe(ctx, manifest); err != nil {
+			return errors.Join(err, conn.Close())
+		}
+		return nil
+	})
 	if err != nil {
 		return nil, err
 	}
-	watch = &donorWatch{donor: donor{Instance: instance}}
-	if watch.db, err = b.client.DB(ctx, watch.Instance, naming.AccountBackup); err != nil {
-		return nil, err
-	}
-	if err = watch.catchUp(ctx, committed); err == nil {
-		watch.conn, err = watch.db.Conn(ctx)
-	}
-	if err != nil {
-		return nil, errors.Join(err, watch.db.Close())
-	}
-	return watch, nil
+	return &donorWatch{donor: d, conn: conn}, nil
 }
 
 // close may be called more than once.
