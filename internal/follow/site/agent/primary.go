@@ -81,7 +81,7 @@ func (a *Agent) read(ctx context.Context, r site.Request) (s sample, _ error) {
 	if err != nil {
 		return s, err
 	}
-	if s, err = readSample(ctx, conn, r.State.Leads()); err != nil {
+	if s, err = readSample(ctx, conn, r.State); err != nil {
 		tables.Discard(conn)
 		return s, err
 	}
@@ -89,10 +89,10 @@ func (a *Agent) read(ctx context.Context, r site.Request) (s sample, _ error) {
 }
 
 // readSample uses one session, because mysqld could restart between two statements of a pool.
-func readSample(ctx context.Context, conn *sql.Conn, leads bool) (s sample, err error) {
+func readSample(ctx context.Context, conn *sql.Conn, self site.State) (s sample, err error) {
 	// In this order, an XA COMMIT between the two statements is in the set.
 	var rows [][]string
-	if leads {
+	if self.Leads() {
 		rows, err = tables.Query(ctx, conn, `XA RECOVER`)
 	} else {
 		s.applier, err = feed.ReadApplier(ctx, conn)
