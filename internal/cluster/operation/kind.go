@@ -26,6 +26,14 @@ const (
 	VolumeReplacement Kind = "VolumeReplacement"
 	// Hibernation stops the instances and keeps them stopped.
 	Hibernation Kind = "Hibernation"
+	// TableRestore is a MySQLTableRestore, from its first attempt until its staging databases are dropped.
+	TableRestore Kind = "TableRestore"
+	// IndexBuild is the Job in which the autopilot creates and verifies an index.
+	IndexBuild Kind = "IndexBuild"
+	// ImportCutover moves the writes from the source of an import to the cluster.
+	ImportCutover Kind = "ImportCutover"
+	// SiteSwitchover moves the writes to another site. Both sites ask. A forced promotion counts as one, but never asks.
+	SiteSwitchover Kind = "SiteSwitchover"
 )
 
 // The kinds that are only found running. They follow from the spec or from an earlier stage.
@@ -65,12 +73,12 @@ const (
 	AccountChange Kind = "AccountChange"
 	// InitialSQL is the start of a run of spec.initialSQL.
 	InitialSQL Kind = "InitialSQL"
-	// TableRestore is a MySQLTableRestore. One that is running fails when an operation begins that would refuse it.
-	TableRestore Kind = "TableRestore"
-	// ImportCutover moves the writes from the source of an import to the cluster.
-	ImportCutover Kind = "ImportCutover"
-	// SiteSwitchover moves the writes to another site. Both sites ask.
-	SiteSwitchover Kind = "SiteSwitchover"
+	// Repair is the Update of an instance that is failing.
+	Repair Kind = "Repair"
+	// ReadReplicaClone gives a read replica its data.
+	ReadReplicaClone Kind = "ReadReplicaClone"
+	// PodCheck fails a new Restore if a pod could not be restarted. If it must wait, it is left to the Cutover.
+	PodCheck Kind = "PodCheck"
 	// OperatorUpgrade is the replacement of the operator by OLM.
 	OperatorUpgrade Kind = "OperatorUpgrade"
 )

@@ -6,6 +6,9 @@ import (
 	"slices"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
+	"k8s.io/utils/ptr"
+
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
@@ -19,16 +22,19 @@ type Running struct {
 	Fact string
 	// Remedy is how the user ends it. It is empty if the operation ends automatically.
 	Remedy string
+	// stopped is true once the operation has closed the primary and removes the pods.
+	stopped bool
 }
 
 // Set holds the running operations of a cluster. Those that stop the instances come first.
 type Set []Running
 
 // Of returns the operations that a cluster's spec and status show. That includes those that release 0.3.0 began.
-// Backups are objects of their own; see WithBackup.
+// Backups and table restores are objects of their own; see WithBackup and site.Operations.
 func Of(c *mysqlv1.MySQLCluster, now time.Time) Set {
 	all := Set{
-		deletion(c), restore(c), hibernation(c), upgrade(c), update(c), readReplicaUpdate(c, now), scaling(c), following(c),
+		deletion(c), restore(c), hibernation(c), upgrade(c), update(c), readReplicaUpdate(c, now), scaling(c),
+		importCutover(c), siteSwitchover(c), following(c), indexBuild(c),
 	}
 	all = slices.DeleteFunc(all, func(r Running) bool { return r.Kind == "" })
 	stopping := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return !r.Kind.StopsInstances() })
@@ -51,6 +57,14 @@ func (s Set) Without(kind Kind) Set {
 // Has reports whether any of the kinds is running.
 func (s Set) Has(kinds ...Kind) bool {
 	return slices.ContainsFunc(s, func(r Running) bool { return slices.Contains(kinds, r.Kind) })
+}
+
+// WhyStopped names the operation for which the read replicas must have no pods, or returns "".
+func (s Set) WhyStopped() string {
+	if i := slices.IndexFunc(s, func(r Running) bool { return r.stopped }); i >= 0 {
+		return s[i].Fact
+	}
+	return ""
 }
 
 // Requested returns what the spec asks for and has not begun.
@@ -88,15 +102,59 @@ func following(c *mysqlv1.MySQLCluster) Running {
 	return Running{Kind: Following, Fact: "MySQLCluster " + c.Name + " follows another server and accepts no writes"}
 }
 
+func hasReason(c *mysqlv1.MySQLCluster, condition mysqlv1.ConditionType, reason mysqlv1.Reason) bool {
+	found := meta.FindStatusCondition(c.Status.Conditions, string(condition))
+	return found != nil && found.Reason == string(reason)
+}
+
+// importCutover reads the reason, which is stored with the step. Unlike the step, it ends if an abort cannot reach the
+// source.
+func importCutover(c *mysqlv1.MySQLCluster) Running {
+	if !hasReason(c, mysqlv1.ConditionImported, mysqlv1.ReasonCuttingOver) {
+		return Running{}
+	}
+	return Running{
+		Kind: ImportCutover, Fact: "the import of MySQLCluster " + c.Name + " is cutting over",
+		Remedy: "let it finish, or fix what the conditions Imported and Available report",
+	}
+}
+
+// siteSwitchover reads the reason, which is stored with the roles. Unlike peerRole, it ends if the other site is lost.
+func siteSwitchover(c *mysqlv1.MySQLCluster) Running {
+	s := c.Status.Sites
+	if c.Spec.Sites == nil || s == nil || following(c).Kind == "" || !hasReason(c, mysqlv1.ConditionSitesReady, mysqlv1.ReasonSwitchingSites) {
+		return Running{}
+	}
+	// A switchover gives the term only to a standby that lacks nothing. Any other may need an update to catch up.
+	if s.Role == mysqlv1.SiteStandby && s.Primary.Site == c.Spec.Sites.Self && ptr.Deref(s.MissingTransactions, 0) > 0 {
+		return Running{}
+	}
+	return Running{
+		Kind: SiteSwitchover, Fact: "the sites of MySQLCluster " + c.Name + " are switching over",
+		Remedy: "let them finish, or fix what the condition SitesReady reports",
+	}
+}
+
+func indexBuild(c *mysqlv1.MySQLCluster) Running {
+	a := c.Status.Autopilot
+	if a == nil || a.Indexes == nil || a.Indexes.Creating == "" {
+		return Running{}
+	}
+	return Running{
+		Kind: IndexBuild, Fact: "the autopilot is creating and verifying index " + a.Indexes.Creating,
+		Remedy: "let it finish, or remove spec.autopilot.indexes.maxBuildTime",
+	}
+}
+
 func restore(c *mysqlv1.MySQLCluster) Running {
 	if c.Status.Restore == nil {
 		return Running{}
 	}
-	switch c.Status.Restore.Step {
+	switch step := c.Status.Restore.Step; step {
 	case mysqlv1.RestorePreparing:
 		return Running{Kind: Restore, Fact: "a restore of MySQLCluster " + c.Name + " is in progress"}
 	case mysqlv1.RestoreClosing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading:
-		return Running{Kind: Cutover, Fact: "MySQLCluster " + c.Name + " is being restored"}
+		return Running{Kind: Cutover, Fact: "MySQLCluster " + c.Name + " is being restored", stopped: step != mysqlv1.RestoreClosing}
 	case mysqlv1.RestoreDone, mysqlv1.RestoreFailed:
 	}
 	return Running{}
@@ -106,7 +164,7 @@ func hibernation(c *mysqlv1.MySQLCluster) Running {
 	const wake = "set spec.hibernate to false"
 	switch step := c.Status.ScalingStep(); {
 	case step.Hibernates():
-		return Running{Kind: Hibernation, Fact: "MySQLCluster " + c.Name + " is hibernated", Remedy: wake}
+		return Running{Kind: Hibernation, Fact: "MySQLCluster " + c.Name + " is hibernated", Remedy: wake, stopped: step != mysqlv1.ScalingClosing}
 	case c.Spec.Hibernate:
 		return Running{Kind: PendingHibernation, Fact: "MySQLCluster " + c.Name + " is to be hibernated", Remedy: wake}
 	case step == mysqlv1.ScalingWaking:

@@ -117,3 +117,16 @@ func TestAnswersNameTheOperationAndTheRemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestReadReplicasStopOnlyAfterThePrimaryHasClosed(t *testing.T) {
+	for step, want := range map[string]bool{"Preparing": false, "Closing": false, "Stopping": true, "Loading": true, "Done": false} {
+		if why := Of(cluster(restoring(mysqlv1.RestoreStep(step))), time.Time{}).WhyStopped(); (why != "") != want {
+			t.Errorf("a restore in the step %s: got %q", step, why)
+		}
+	}
+	for step, want := range map[mysqlv1.ScalingStep]bool{"Closing": false, "Stopping": true, "Hibernated": true, "Waking": false} {
+		if why := Of(cluster(scalingAt(mysqlv1.ScalingStatus{Step: step})), time.Time{}).WhyStopped(); (why != "") != want {
+			t.Errorf("hibernation in the step %s: got %q", step, why)
+		}
+	}
+}

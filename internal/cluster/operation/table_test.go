@@ -17,12 +17,13 @@ import (
 var (
 	columns = []Kind{
 		Backup, Restore, Cutover, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn,
-		VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following,
+		VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover,
+		TableRestore, IndexBuild,
 	}
 	requests = []Kind{
-		Backup, ScheduledBackup, Restore, Cutover, Update, Upgrade, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Reclone,
-		Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL, TableRestore, ImportCutover,
-		SiteSwitchover, OperatorUpgrade,
+		Backup, ScheduledBackup, Restore, PodCheck, Cutover, Update, Repair, Upgrade, ReadReplicaUpdate, ReadReplicaClone,
+		ScaleIn, VolumeReplacement, Reclone, Hibernation, Restart, SupervisedRestart, Tuning, Resize, AccountChange, InitialSQL,
+		TableRestore, IndexBuild, ImportCutover, SiteSwitchover, OperatorUpgrade,
 	}
 )
 
@@ -65,7 +66,7 @@ func TestTableHasOneCellForEveryPair(t *testing.T) {
 }
 
 // An interrupted operation that could start again at once would disturb a second instance.
-func TestInterruptedOperationsWait(t *testing.T) {
+func TestInterruptedOperationsDoNotStartAgain(t *testing.T) {
 	// A request that is granted continues as this kind.
 	runsAs := map[Kind]Kind{Reclone: VolumeReplacement}
 	for request, verdicts := range table {
@@ -74,7 +75,7 @@ func TestInterruptedOperationsWait(t *testing.T) {
 			running = request
 		}
 		for _, interrupted := range verdicts[Interrupt] {
-			if got := cell(interrupted, running); table[interrupted] != nil && got != Wait {
+			if got := cell(interrupted, running); table[interrupted] != nil && got != Wait && got != Refuse {
 				t.Errorf("%s interrupts %s, whose verdict for it is %s", request, interrupted, got)
 			}
 		}
@@ -87,11 +88,15 @@ func TestNoWaitsFormACycle(t *testing.T) {
 		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation}, Following: {ImportCutover, SiteSwitchover},
 		Update: {Update}, Soak: {Update}, Rollback: {Update, Reclone},
 		PendingUpgrade: {Upgrade, Backup, Update}, Upgrade: {Update, ReadReplicaUpdate},
+		TableRestore: {TableRestore, AccountChange},
 	}
 	var visit func(path []Kind)
 	visit = func(path []Kind) {
 		for _, request := range needs[path[len(path)-1]] {
 			for _, awaited := range table[request][Wait] {
+				if awaited == TableRestore && slices.Contains(path, Following) {
+					continue // a standby does not count its table restores, and a closing site reopens for them
+				}
 				if slices.Contains(path, awaited) {
 					t.Errorf("the waits %v lead back to %s", path, awaited)
 					continue
@@ -102,6 +107,15 @@ func TestNoWaitsFormACycle(t *testing.T) {
 	}
 	for _, kind := range columns {
 		visit([]Kind{kind})
+	}
+}
+
+func TestNoRepairWaitsForACutoverOrAJob(t *testing.T) {
+	running := Set{{Kind: ImportCutover}, {Kind: SiteSwitchover}, {Kind: Following}, {Kind: TableRestore}, {Kind: IndexBuild}}
+	for _, request := range []Kind{Repair, Reclone, Resize, ReadReplicaClone} {
+		if answer := running.Ask(request); answer.Blocks() {
+			t.Errorf("%s is held by %s", request, answer.By)
+		}
 	}
 }
 

@@ -132,7 +132,7 @@ func blocker(v View, p Progress, i Instance) (what Wait, message string) {
 	switch {
 	case i.Pod.Exists && !p.needsUpdate(i):
 		return "", "" // it is only verified
-	case v.Update.Busy != "" && !isAbandoned(v, p, i):
+	case awaitsOperation(v, p, i):
 		return WaitOperation, v.Update.Busy
 	case isOnline(v, p, i) && p.Phase == PhaseRollingBack:
 		return "", "" // the failed change may be why the cluster is not healthy
@@ -146,6 +146,10 @@ func blocker(v View, p Progress, i Instance) (what Wait, message string) {
 		return what, message
 	}
 	return healthBlocker(v, p, i)
+}
+
+func awaitsOperation(v View, p Progress, i Instance) bool {
+	return v.Update.Busy != "" && !isAbandoned(v, p, i) && (!v.Update.MayRepair || !needsRepair(v, p, i))
 }
 
 // podBlocker applies to every deletion of a pod.

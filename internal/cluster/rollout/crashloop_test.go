@@ -69,3 +69,11 @@ func TestCrashLoopingReplicaIsKeptForAFailover(t *testing.T) {
 		t.Errorf("actions while the primary is down = %q", w.log)
 	}
 }
+
+func TestOnlyARepairPassesAnOperationThatAllowsIt(t *testing.T) {
+	w := looping(t, "c-1")
+	w.v.Update.Busy = "a cutover"
+	w.expect(PhasePending, WaitOperation)
+	w.v.Update.MayRepair = true
+	w.expect(PhaseUpdating, WaitOperation, "c-1=b")
+}

@@ -29,6 +29,8 @@ type Update struct {
 	Healthy bool
 	// Busy names another voluntary disruption that is in progress. No restart begins meanwhile.
 	Busy string
+	// MayRepair exempts a failing instance from Busy.
+	MayRepair bool
 	// Stopped names an operation that stops all instances. The current step is abandoned.
 	Stopped string
 	// Refusal is why other operations do not allow the pending restart request.

@@ -44,11 +44,6 @@ func (s *State) HA() mysqlv1.HAStatus { return HAOf(s.Cluster) }
 // ChangesPrimary reports whether a failover or switchover is in progress.
 func (s *State) ChangesPrimary() bool { return convert.HAToPlanner(s.HA()).ChangesPrimary() }
 
-// RestoreStep returns the stored step of a restore, or "".
-func (s *State) RestoreStep() mysqlv1.RestoreStep {
-	return ptr.Deref(s.Cluster.Status.Restore, mysqlv1.ClusterRestoreStatus{}).Step
-}
-
 // ScalingState returns the stored progress of a scale-in, volume replacement or hibernation.
 func (s *State) ScalingState() scaling.State { return convert.ScalingToState(s.Cluster.Status.Scaling) }
 
@@ -70,7 +65,7 @@ func (s *State) ExistingInstances() int {
 // isRetained reports whether only a PVC that a scale-in has retained is left of an instance. It is not part of the
 // cluster, except for an adoption, which must not overlook any data.
 func (s *State) isRetained(name string) bool {
-	adopts := !s.HA().Bootstrapped && s.RestoreStep() != mysqlv1.RestoreLoading
+	adopts := !s.HA().Bootstrapped && ptr.Deref(s.Cluster.Status.Restore, mysqlv1.ClusterRestoreStatus{}).Step != mysqlv1.RestoreLoading
 	return s.Claims[name].Annotations[naming.AnnotationRetained] != "" && !adopts
 }
 

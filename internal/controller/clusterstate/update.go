@@ -63,11 +63,10 @@ func (s *State) ReadReplicaRollout() readreplica.Rollout {
 	}
 }
 
-// MembersAreHealthy reports whether every member is Ready, in sync and not crash-looping, and no scaling operation is
-// in progress.
+// MembersAreHealthy reports whether every member is Ready, in sync and not crash-looping.
 func (s *State) MembersAreHealthy() bool {
 	ha := s.HA()
-	return ha.Opened && ha.Step == "" && s.Cluster.Status.ScalingStep() == "" && !slices.ContainsFunc(s.Names(), func(name string) bool {
+	return ha.Opened && ha.Step == "" && !slices.ContainsFunc(s.Names(), func(name string) bool {
 		return !IsReady(s.Pods[name]) || !IsMember(ha.InSync, name, nil) || IsCrashLooping(s.Pods[name], s.Observations[name], s.Now)
 	})
 }

@@ -84,7 +84,7 @@ func (s *state) whyUnsettled() string {
 		meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionDegraded)) {
 		return "the cluster is not healthy"
 	}
-	return operation.WaitForPrimary(operation.Tuning, c)
+	return operation.WaitForPrimary(operation.IndexBuild, c)
 }
 
 // whyNotBuild returns why no index may be built now, or "".
@@ -184,8 +184,8 @@ func (s *state) whyAbort(stage string) string {
 	isFull := func(i mysqlv1.InstanceStatus) bool {
 		return slices.Contains(i.Reasons, string(mysqlv1.ReasonVolumeAlmostFull))
 	}
-	// It writes to the primary like a table restore, and needs the instances' queries even if it only measures.
-	switch answer := operation.Of(s.cluster, s.now).Ask(operation.TableRestore); {
+	// A Job that only measures stops too, because it needs the instances' queries.
+	switch answer := operation.Of(s.cluster, s.now).Ask(operation.IndexBuild); {
 	case answer.Verdict == operation.Refuse:
 		return answer.Message
 	case s.paused():

@@ -120,3 +120,14 @@ func TestOtherDatabasesAreMeasuredAtOnce(t *testing.T) {
 	s.cluster.Spec.Autopilot.Indexes.Databases = []string{"Shop"}
 	expectNext(t, s, "Measuring")
 }
+
+func TestBuildStopsAtAStandbyButNotForItself(t *testing.T) {
+	s := measured(t, example())
+	expectNext(t, s, "Creating")
+	if s.cluster = s.status(); s.whyAbort(task.StageComparing) != "" {
+		t.Errorf("the build stops: %s", s.whyAbort(task.StageComparing))
+	}
+	if s.cluster.Status.HA.Following = true; s.whyAbort(task.StageBuilding) == "" {
+		t.Error("the build continues at a standby")
+	}
+}

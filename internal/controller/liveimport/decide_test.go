@@ -10,6 +10,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -169,4 +170,25 @@ func TestCutoverCannotBeUndoneAfterItsPointOfNoReturn(t *testing.T) {
 	w.expect(Facts{}, mysqlv1.ImportDone, mysqlv1.ReasonSourceWritten)
 	w.Spec.Import = nil
 	w.expect(Facts{}, mysqlv1.ImportDone, mysqlv1.ReasonImportCompleted)
+}
+
+func TestUpdateWaitsForACutoverUnlessItsAbortStalls(t *testing.T) {
+	w := following(t)
+	expect := func(f Facts, step mysqlv1.ImportStep, reason mysqlv1.Reason, waits bool) {
+		t.Helper()
+		w.expect(f, step, reason)
+		if got := operation.Of(w.MySQLCluster, w.now).Ask(operation.Update); got.Blocks() != waits {
+			t.Errorf("an update gets %+v in the step %s", got, step)
+		}
+		w.now = w.now.Add(time.Minute)
+	}
+	expect(verified(), mysqlv1.ImportFencing, mysqlv1.ReasonCuttingOver, true)
+	expect(done(), mysqlv1.ImportOpening, mysqlv1.ReasonCuttingOver, true)
+	w.Status.HA.Following = false
+	expect(done(), mysqlv1.ImportDone, mysqlv1.ReasonImportCompleted, false)
+
+	w = following(t)
+	expect(verified(), mysqlv1.ImportFencing, mysqlv1.ReasonCuttingOver, true)
+	expect(silent(), mysqlv1.ImportAborting, mysqlv1.ReasonCuttingOver, true)
+	expect(silent(), mysqlv1.ImportAborting, mysqlv1.ReasonImportStalled, false)
 }

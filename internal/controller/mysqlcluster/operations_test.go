@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -75,6 +76,29 @@ func TestManualUpgradeWaitsForARestore(t *testing.T) {
 	if got := e.sim.versions["c-1"]; got != "8.4.2" {
 		t.Errorf("a new pod has version %s, which could not clone the restored data", got)
 	}
+}
+
+// setImported writes the condition as the import controller does.
+func (e *env) setImported(reason mysqlv1.Reason) {
+	e.t.Helper()
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		meta.SetStatusCondition(&s.Conditions, metav1.Condition{
+			Type: string(mysqlv1.ConditionImported), Status: metav1.ConditionFalse, Reason: string(reason),
+		})
+	})
+}
+
+func TestUpdateWaitsForACutover(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 2)
+	e.setImported(mysqlv1.ReasonCuttingOver)
+	e.edit(staticSetting)
+	e.mustSettle()
+	if r := e.get().Status.Rollout; r.Phase != mysqlv1.RolloutPending || !strings.Contains(r.Message, "is cutting over; to continue") {
+		t.Fatalf("the update is %s: %s", r.Phase, r.Message)
+	}
+	e.setImported(mysqlv1.ReasonCutoverAborted)
+	e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return r.Phase == mysqlv1.RolloutComplete })
 }
 
 func TestUpgradeIsRolledBackIfAnEmptyInstanceHasNoDonor(t *testing.T) {
@@ -157,8 +181,9 @@ func TestFailoverWaitsForNoOperation(t *testing.T) {
 	}
 	idle := clusterOf84(t, 3).roundsToFailOver()
 	for kind, begin := range map[operation.Kind]func(*env){
-		operation.Restore: restore,
-		operation.Upgrade: func(e *env) { e.edit(supervisedUpgrade) },
+		operation.Restore:       restore,
+		operation.ImportCutover: func(e *env) { e.setImported(mysqlv1.ReasonCuttingOver) },
+		operation.Upgrade:       func(e *env) { e.edit(supervisedUpgrade) },
 		operation.Soak: func(e *env) {
 			e.edit(func(c *mysqlv1.MySQLCluster) { staticSetting(c); c.Spec.UpdateStrategy.Soak.Duration = time.Hour })
 		},

@@ -22,6 +22,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
@@ -105,7 +106,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{}, nil
 	}
 	// Writes wait while the primary changes: they could make its compare-and-swap fail, or delay kube-proxy (ADR 0015).
-	if !s.ChangesPrimary() || s.whyStopped() != "" {
+	if !s.ChangesPrimary() || operation.Of(s.Cluster, s.Now).WhyStopped() != "" {
 		// A backoff would also postpone the removal of a lagging read replica from the -ro Service.
 		if err := kube.From(r.converge(ctx, s)).Err(); err != nil {
 			ctrl.LoggerFrom(ctx).Error(err, "Failed to reconcile the read replicas")

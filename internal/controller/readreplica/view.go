@@ -24,15 +24,15 @@ import (
 
 // readReplicaView builds the input of internal/cluster/readreplica.
 func (r *Reconciler) readReplicaView(s *scope) readreplica.View {
-	ha := s.HA()
+	ha, running := s.HA(), operation.Of(s.Cluster, s.Now)
 	view := readreplica.View{
 		Now: s.Now, Desired: int(resources.ReadReplicas(s.Cluster)),
 		Drain: resources.ReadReplicaDrain(s.Cluster), MaxLag: clusterstate.MaxLagOf(s.Cluster),
 		KeepErrant: s.Cluster.Spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
-		Stopped:    s.whyStopped(),
+		Stopped:    running.WhyStopped(),
 		Open:       ha.Opened && ha.Step == "" && s.Serves(ha.Primary) && s.primaryReport().GetServer().GetOpen(),
-		MemberBusy: ha.Reprovision != nil || operation.Of(s.Cluster, s.Now).Has(operation.Update),
-		Update:     s.readReplicaUpdate(),
+		MemberBusy: ha.Reprovision != nil || running.Ask(operation.ReadReplicaClone).Blocks(),
+		Update:     s.readReplicaUpdate(running),
 		Primary:    s.asDonor(ha.Primary),
 	}
 	for _, name := range s.Names() {
@@ -72,24 +72,13 @@ func (s *scope) joinsSoon(name string) bool {
 
 func (s *scope) primaryReport() *wire.Snapshot { return s.Observations[s.HA().Primary].Snapshot }
 
-// whyStopped names an operation that stops all instances, or returns "".
-func (s *scope) whyStopped() string {
-	switch step := s.RestoreStep(); {
-	case step == mysqlv1.RestoreStopping || step == mysqlv1.RestoreLoading:
-		return "the cluster is being restored"
-	case s.ScalingState().Stopped():
-		return "the cluster is hibernating"
-	}
-	return ""
-}
-
-func (s *scope) readReplicaUpdate() readreplica.Update {
+func (s *scope) readReplicaUpdate(running operation.Set) readreplica.Update {
 	return readreplica.Update{
 		Target: s.target.Name,
 		TemplateReady: s.invalid == nil && s.Progress().LastGood != "" && clusterstate.IsStatusCurrent(s.readSet) &&
 			s.readSet.Spec.Template.Annotations[naming.AnnotationRevision] == s.target.Name,
 		MayBegin: s.invalid == nil && s.Progress().LastGood != "" && s.MembersAreHealthy() &&
-			!operation.Of(s.Cluster, s.Now).Ask(operation.ReadReplicaUpdate).Blocks(),
+			!running.Ask(operation.ReadReplicaUpdate).Blocks(),
 		MayRestart: s.MayRestartReadReplicas(),
 		Timeout:    clusterstate.UpdateStrategy(s.Cluster.Spec.UpdateStrategy, s.Now).Timeout,
 	}

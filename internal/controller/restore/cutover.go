@@ -45,7 +45,7 @@ type Obstacle struct {
 // WhyNotStart returns why a restore that is requested now could not stop and restart the instances, or "". The pods are
 // not judged while another operation replaces one of them.
 func WhyNotStart(c *mysqlv1.MySQLCluster, members []Member, now time.Time) string {
-	if operation.Of(c, now).Has(operation.Update, operation.ScaleIn, operation.VolumeReplacement, operation.Waking) {
+	if operation.Of(c, now).Ask(operation.PodCheck).Blocks() {
 		return whyFrozen(c)
 	}
 	return cmp.Or(whyFrozen(c), whyMembersFail(c, members))

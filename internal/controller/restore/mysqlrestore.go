@@ -57,7 +57,7 @@ func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster, now 
 	case cluster == nil:
 		return failure("MySQLCluster %s does not exist; to restore into a new cluster, use spec.bootstrap.recovery", name), true
 	case cluster.Status.Restore != nil && cluster.Status.Restore.ID == string(restore.UID):
-		return progressOf(cluster.Status), true
+		return progressOf(cluster.Status, operation.Of(cluster, now)), true
 	case restore.Status.Phase == mysqlv1.OperationRunning:
 		return failure("the cluster's status no longer has this restore; check the cluster before you try again"), true
 	}
@@ -70,14 +70,14 @@ func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster, now 
 	return report{}, false
 }
 
-func progressOf(status mysqlv1.MySQLClusterStatus) report {
+func progressOf(status mysqlv1.MySQLClusterStatus, others operation.Set) report {
 	running := report{mysqlv1.OperationRunning, mysqlv1.ReasonRestoring, status.Restore.Message}
 	switch {
 	case status.Restore.Step == mysqlv1.RestoreFailed:
 		return failure("%s", status.Restore.Message)
 	case status.Restore.Step != mysqlv1.RestoreDone:
 		return running
-	case status.ScalingStep().Hibernates():
+	case others.Has(operation.Hibernation):
 		message := withWarning("the data has been restored, and the cluster is hibernated", status.Restore.Point)
 		return report{mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, message}
 	case !meta.IsStatusConditionTrue(status.Conditions, string(mysqlv1.ConditionAvailable)):
@@ -115,7 +115,7 @@ func (r *Reconciler) begin(ctx context.Context, s *state, restore *mysqlv1.MySQL
 		Name: restore.Name, ID: string(restore.UID), From: found.from,
 		Step: mysqlv1.RestorePreparing, StepTime: metav1.NewTime(r.Clock.Now()), Message: "starting the restore Job",
 	}
-	return progressOf(*status), r.store(ctx, s, *status)
+	return progressOf(*status, nil), r.store(ctx, s, *status)
 }
 
 func apply(restore *mysqlv1.MySQLRestore, result report, s *state, now time.Time) {

@@ -11,6 +11,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -177,7 +178,7 @@ func TestRestoreKeepsTheWarningOfItsJob(t *testing.T) {
 	status.HA = &mysqlv1.HAStatus{Bootstrapped: true}
 	status = Advance(status, Facts{Now: began})
 	status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionAvailable), Status: metav1.ConditionTrue}}
-	for _, message := range []string{status.Restore.Message, progressOf(status).message} {
+	for _, message := range []string{status.Restore.Message, progressOf(status, nil).message} {
 		if status.Restore.Step != mysqlv1.RestoreDone || !strings.HasSuffix(message, warning) {
 			t.Errorf("step %s has the message %q", status.Restore.Step, message)
 		}
@@ -187,7 +188,7 @@ func TestRestoreKeepsTheWarningOfItsJob(t *testing.T) {
 func TestRestoreCompletesIfTheClusterHibernatesBeforeItOpens(t *testing.T) {
 	status := inPlace(mysqlv1.RestoreDone)
 	status.Scaling = &mysqlv1.ScalingStatus{Step: mysqlv1.ScalingHibernated}
-	if got := progressOf(status); got.phase != mysqlv1.OperationCompleted {
+	if got := progressOf(status, operation.Of(&mysqlv1.MySQLCluster{Status: status}, time.Time{})); got.phase != mysqlv1.OperationCompleted {
 		t.Errorf("got %+v", got)
 	}
 }

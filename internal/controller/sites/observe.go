@@ -10,6 +10,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
@@ -42,7 +43,17 @@ func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 		}
 		return nil
 	}
-	f.Closed, f.Obstacle, f.Passwords = isClosed(ha, snapshot(ha.Primary)), obstacle(cluster, snapshot, f.Now), m.passwords
+	f.Closed, f.Passwords = isClosed(ha, snapshot(ha.Primary)), m.passwords
+	// A list from the cache, or from before the primary closed, could miss a table restore that has written.
+	running, err := site.Operations(cluster, f.Now, func() ([]mysqlv1.MySQLTableRestore, error) {
+		var list mysqlv1.MySQLTableRestoreList
+		err := r.Tasks.Uncached.List(ctx, &list, client.InNamespace(cluster.Namespace))
+		return list.Items, err
+	})
+	f.Obstacle, f.Staging = obstacle(cluster, snapshot, running), running.Has(operation.TableRestore)
+	if err != nil {
+		f.Obstacle = "the operator cannot list MySQLTableRestores: " + err.Error()
+	}
 	f.Backup = r.rebuildBackup(ctx, cluster)
 	request := site.Request{
 		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync,
@@ -85,9 +96,9 @@ func isClosed(ha mysqlv1.HAStatus, primary *wire.Snapshot) bool {
 }
 
 // obstacle returns why a site cannot take part in a switchover now, or "".
-func obstacle(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snapshot, now time.Time) string {
+func obstacle(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snapshot, running operation.Set) string {
 	ha := clusterstate.HAOf(c)
-	switch answer := operation.Of(c, now).Ask(operation.SiteSwitchover); {
+	switch answer := running.Ask(operation.SiteSwitchover); {
 	case isPaused(c):
 		return "the cluster is paused; remove the annotation " + naming.AnnotationPaused
 	case answer.Blocks():

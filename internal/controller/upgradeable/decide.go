@@ -73,6 +73,8 @@ func otherOperation(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	switch {
 	case answer.By == operation.Cutover:
 		return no(reasonRestoring, "MySQLCluster %s/%s is being restored", cluster)
+	case answer.By == operation.ImportCutover || answer.By == operation.SiteSwitchover:
+		return no(reasonClientsWait, "Clients of MySQLCluster %s/%s are waiting for a cutover or a site switchover", cluster)
 	case answer.Blocks() || isBetweenInstances(cluster.Status.Rollout):
 		return no(reasonRollingOut, "The instances of MySQLCluster %s/%s are being updated", cluster)
 	}

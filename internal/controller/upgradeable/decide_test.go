@@ -74,6 +74,9 @@ func TestBlockingOperation(t *testing.T) {
 		"one whose volumes grow":                      {newCluster("db", growing), reasonGrowing},
 		"one with instances to restart":               {newCluster("db", set(mysqlv1.ConditionUpToDate, metav1.ConditionFalse)), ""},
 		"one that the operator has not looked at yet": {mysqlv1.MySQLCluster{}, ""},
+		"one whose import cuts over": {newCluster("db", func(c *mysqlv1.MySQLCluster) {
+			c.Status.Conditions = append(c.Status.Conditions, metav1.Condition{Type: "Imported", Reason: "CuttingOver"})
+		}), reasonClientsWait},
 		"one that is being deleted": {newCluster("db", closed, progressing, func(c *mysqlv1.MySQLCluster) {
 			c.DeletionTimestamp = &metav1.Time{Time: now}
 		}), ""},

@@ -25,6 +25,8 @@ type Facts struct {
 	// Obstacle and Passwords are those of this site's State.
 	Obstacle  string
 	Passwords map[string]string
+	// Staging is true if the Operations, read after Closed, include a table restore.
+	Staging bool
 	// Backup is the one that a rebuild waits for, or nil.
 	Backup *mysqlv1.MySQLBackup
 }

@@ -4,11 +4,14 @@ package site
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 const (
@@ -19,6 +22,25 @@ const (
 
 	messageXA = "an XA transaction is prepared, and could be committed at the old site; list it with XA RECOVER, and commit it or roll it back"
 )
+
+// Operations returns what a switchover must consider. Only a site that is asked to give up its term lists the table
+// restores: a standby can drop their staging databases only after the switchover, so each would wait for the other.
+func Operations(c *mysqlv1.MySQLCluster, now time.Time, list func() ([]mysqlv1.MySQLTableRestore, error)) (operation.Set, error) {
+	running := operation.Of(c, now)
+	if self := StateOf(c); !self.Leads() || self.Wanted.Term <= self.Primary.Term {
+		return running, nil
+	}
+	restores, err := list()
+	for _, r := range restores {
+		if r.Spec.MySQLClusterRef.Name == c.Name && r.Status.Attempts > 0 && slices.Contains(r.Finalizers, naming.TableRestoreFinalizer) {
+			running = append(running, operation.Running{
+				Kind: operation.TableRestore, Fact: "MySQLTableRestore " + r.Name + " is running or dropping its staging databases",
+				Remedy: "let it finish, or delete it",
+			})
+		}
+	}
+	return running, err
+}
 
 func (t *transition) switchoverRequested() bool {
 	wanted := t.spec.Primary
@@ -65,7 +87,7 @@ func (t *transition) beginSwitchover() {
 // handOver stores the new term, which is the point of no return, or reopens the site.
 func (t *transition) handOver() {
 	switch waiting := t.whyNoHandover(); {
-	case !t.switchoverRequested():
+	case !t.switchoverRequested(), t.Staging: // a table restore that began in the same moment needs writes to end
 		t.enter(mysqlv1.SitePrimary)
 	case t.status.ClosedGTIDSet != nil && t.Report.PreparedXA:
 		t.abort(messageXA)

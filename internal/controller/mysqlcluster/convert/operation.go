@@ -23,7 +23,7 @@ func AddUpdateWaits(v *rollout.View, running operation.Set) {
 	if answer := running.Ask(operation.Update); answer.By.StopsInstances() {
 		u.Stopped = answer.Message
 	} else {
-		u.Busy = answer.Message
+		u.Busy, u.MayRepair = answer.Message, answer.Blocks() && !running.Ask(operation.Repair).Blocks()
 	}
 	restart := operation.Restart
 	if v.Request.Instance == v.Primary && (u.Strategy.Supervised && !u.Strategy.Manual || running.Has(operation.Rollback)) {
