@@ -30,6 +30,7 @@ func (w *world) progress() rollout.Progress { return convert.Progress(w.cluster.
 
 func (w *world) reconcileCluster() {
 	w.reconcileHA()
+	w.obeyRole()
 	if !w.specInvalid() {
 		w.writeStatefulSet()
 	}
@@ -80,7 +81,9 @@ func (w *world) report() {
 		available.Reason = string(mysqlv1.ReasonRestoring)
 	}
 	available.Type = string(mysqlv1.ConditionAvailable)
-	status.Conditions = append(status.Conditions[:0], available)
+	status.Conditions = append(slices.DeleteFunc(status.Conditions, func(c metav1.Condition) bool {
+		return c.Type == available.Type || c.Type == string(mysqlv1.ConditionUpToDate)
+	}), available)
 	if w.specInvalid() {
 		status.Conditions = append(status.Conditions, metav1.Condition{Type: string(mysqlv1.ConditionUpToDate), Reason: string(mysqlv1.ReasonInvalidSpec)})
 	}
@@ -88,7 +91,7 @@ func (w *world) report() {
 
 func (w *world) scalingView() scaling.View {
 	const size = 1 << 30
-	running, wanted := w.operations(), w.cluster.Spec
+	running, wanted := w.seenBy(w.operations(), operation.ScaleIn, operation.VolumeReplacement), w.cluster.Spec
 	view := scaling.View{
 		Cluster: w.plannerView(), State: convert.ScalingToState(w.cluster.Status.Scaling), DefaultMinInSync: true,
 		SpecInvalid: w.specInvalid(), Hibernate: wanted.Hibernate, Existing: w.count(), Waits: convert.ScalingWaits(running),
@@ -123,6 +126,9 @@ func (w *world) reconcileScaling() {
 		if step.State.Phase != view.State.Phase {
 			w.notef("scaling: %q %s", step.State.Phase, step.State.Instance)
 		}
+		if view.State.Phase == scaling.Idle && step.State.Instance != "" && !view.Volumes[step.State.Instance].Reclone {
+			w.checkNoCutover(scalingKind(w.operations()))
+		}
 		// The instance is disturbed only when it has stopped. Until then, the step yields to any other.
 		if step.State.Phase == scaling.Fencing && view.State.Phase == scaling.Evacuating {
 			w.disturb(w.member(step.State.Instance), "scaling")
@@ -140,6 +146,13 @@ func (w *world) reconcileScaling() {
 		}
 	case scaling.ActionNone:
 	}
+}
+
+func scalingKind(running operation.Set) operation.Kind {
+	if running.Has(operation.ScaleIn) {
+		return operation.ScaleIn
+	}
+	return operation.VolumeReplacement
 }
 
 func (w *world) versionView() upgrade.View {
@@ -240,7 +253,7 @@ func (w *world) rolloutView() rollout.View {
 	if own := w.primary().pod; own != nil && versions.Supersedes(own.server, versionOf(view.Update.Progress.LastGood)) {
 		view.Update.Superseding = own.revision
 	}
-	convert.AddUpdateWaits(&view, running)
+	convert.AddUpdateWaits(&view, w.seenBy(running, operation.Update, operation.Restart))
 	if view.Update.Busy == "" && w.readerRollout().Precedes() && w.membersAreHealthy() {
 		view.Update.Busy = "updating the read replicas"
 	}
@@ -284,6 +297,7 @@ func (w *world) reconcilePods() {
 		w.notef("rollout: %v", err) // the controller retries
 		return
 	}
+	w.checkRolloutStep(step)
 	switch step.Action {
 	case rollout.ActionStore:
 		if before := view.Update.Progress; before.Phase != step.Progress.Phase || before.Message != step.Progress.Message {

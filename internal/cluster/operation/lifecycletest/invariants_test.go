@@ -119,6 +119,17 @@ func (w *world) checkReaderUpgrade() {
 	}
 }
 
+// checkRolloutStep runs before the step is executed. The repair of an instance is not voluntary.
+func (w *world) checkRolloutStep(step rollout.Step) {
+	switch p := step.Progress; {
+	case step.Action == rollout.ActionRestart:
+		w.checkNoCutover(operation.Restart)
+	case step.Action != rollout.ActionStore || p.Instance == w.progress().Instance || !w.runs(w.member(p.Instance)):
+	case p.WaitingFor == rollout.WaitPod || p.WaitingFor == rollout.WaitSwitchover:
+		w.checkNoCutover(operation.Update)
+	}
+}
+
 // disturb records the voluntary disruption of a healthy instance.
 func (w *world) disturb(i *instance, by string) {
 	for _, other := range w.all() {
@@ -139,6 +150,7 @@ func (w *world) unfinished() operation.Kind {
 	running := w.operations()
 	for _, kind := range []operation.Kind{
 		operation.Restore, operation.Cutover, operation.Update, operation.Soak, operation.ReadReplicaUpdate, operation.Waking,
+		operation.ImportCutover, operation.SiteSwitchover, operation.IndexBuild,
 	} {
 		if running.Has(kind) {
 			return kind
@@ -153,10 +165,11 @@ func (w *world) checkEnded() {
 	namesInstance := func(message string) bool {
 		return slices.ContainsFunc(w.members[:], func(i *instance) bool { return !w.runs(i) && strings.Contains(message, i.name) })
 	}
+	needPrimary := []operation.Kind{operation.Update, operation.ImportCutover, operation.SiteSwitchover}
 	switch kind := w.unfinished(); {
 	case kind == operation.Cutover && w.lastFault.After(w.cutoverTime) && namesInstance(restoring.Message):
 	case w.specInvalid(): // the condition UpToDate names the step
-	case kind == operation.Update && !w.serving(): // its instance is waited for as long as there is no primary
+	case slices.Contains(needPrimary, kind) && !w.serving(): // the condition Available says why there is none
 	case kind != "":
 		w.failf("L3: %s does not end: restore %q, update %q", kind, restoring.Message, w.progress().Message)
 	case w.operations().Has(operation.ScaleIn, operation.VolumeReplacement, operation.PendingHibernation) && w.scalingMessage == "":
@@ -176,6 +189,8 @@ func (w *world) divergence(since time.Time) string {
 		return "the update is in phase " + string(p.Phase)
 	case w.restore != nil || w.lastBackup.Before(since):
 		return "no backup completes"
+	case len(w.tableRestores) > 0, w.provenIndex != "":
+		return "a table restore or an index build does not end"
 	case w.wantedReaders > 0 && (!w.ready(w.reader) || w.reader.pod.revision != p.Goal()):
 		return fmt.Sprintf("the read replica is %+v", w.cluster.Status.ReadReplicas)
 	}

@@ -11,7 +11,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
-	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 )
 
 // This file drives package readreplica for the one read replica that a cluster may have.
@@ -26,23 +25,19 @@ func (w *world) readerRollout() readreplica.Rollout {
 }
 
 func (w *world) membersAreHealthy() bool {
-	return w.ha().Opened && w.cluster.Status.ScalingStep() == "" &&
-		!slices.ContainsFunc(w.existing(), func(i *instance) bool { return !w.ready(i) || !w.inSync(i) })
+	return w.ha().Opened && !slices.ContainsFunc(w.existing(), func(i *instance) bool { return !w.ready(i) || !w.inSync(i) })
 }
 
 func (w *world) readerView() readreplica.View {
 	i, primary, target := w.reader, w.primary(), w.readerRollout().Target()
+	running := w.seenBy(w.operations(), operation.ReadReplicaUpdate)
 	view := readreplica.View{
-		Now: w.now, Desired: w.wantedReaders, MaxLag: time.Minute, Open: w.serving(),
+		Now: w.now, Desired: w.wantedReaders, MaxLag: time.Minute, Open: w.serving(), Stopped: running.WhyStopped(),
 		Primary: readreplica.Member{Name: primary.name, MayDonate: w.ready(primary)},
 		Update: readreplica.Update{
 			Target: target, TemplateReady: w.readerSet.revision == target, MayRestart: true, Timeout: updateTimeout,
-			MayBegin: w.membersAreHealthy() && !w.operations().Ask(operation.ReadReplicaUpdate).Blocks(),
+			MayBegin: w.membersAreHealthy() && !running.Ask(operation.ReadReplicaUpdate).Blocks(),
 		},
-	}
-	step := w.restoreStatus().Step
-	if step == mysqlv1.RestoreStopping || step == mysqlv1.RestoreLoading || convert.ScalingToState(w.cluster.Status.Scaling).Stopped() {
-		view.Stopped = "stopped"
 	}
 	for _, m := range w.members {
 		if m == primary && m.pod != nil {
@@ -81,7 +76,7 @@ func (w *world) reconcileReader() {
 	}
 	view, i := w.readerView(), w.reader
 	decided := readreplica.Next(view)
-	w.cluster.Status.ReadReplicas = decided.Statuses()
+	w.storeReaders(decided.Statuses())
 	w.readerSet = statefulSet{replicas: int(decided.Pods), revision: view.Update.Target, replaces: w.set.replaces}
 	switch d := decided.Decisions[0]; d.Action {
 	case readreplica.ActionClone:
@@ -102,4 +97,11 @@ func (w *world) reconcileReader() {
 		i.volume.terminating = true
 	case readreplica.ActionNone, readreplica.ActionCreatePVC, readreplica.ActionFollow, readreplica.ActionApply:
 	}
+}
+
+func (w *world) storeReaders(next []mysqlv1.ReadReplicaStatus) {
+	if readreplica.Updating(w.cluster.Status.ReadReplicas, w.now) == "" && readreplica.Updating(next, w.now) != "" && w.ready(w.reader) {
+		w.checkNoCutover(operation.ReadReplicaUpdate)
+	}
+	w.cluster.Status.ReadReplicas = next
 }

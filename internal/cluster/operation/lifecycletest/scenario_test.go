@@ -4,6 +4,7 @@ package lifecycletest
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -12,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 )
 
-// bug plants a fault of release 0.3.0 in the code around the decisions, to show that the simulator finds it.
+// bug plants a fault in the code around the decisions, to show that the simulator finds it.
 type bug string
 
 const (
@@ -22,7 +23,20 @@ const (
 	restoreIgnoresPods         bug = "a restore ignores pods that cannot start"
 	hibernationIgnoresUpgrades bug = "hibernation ignores upgrades"
 	restoreHasNoPin            bug = "a restore pins nothing"
+
+	handoverIgnoresTableRestores bug = "a site looks for table restores only before it closes"
 )
+
+// permissive is the bug that a cell of the table says Proceed.
+func permissive(request, running operation.Kind) bug { return bug(request + " ignores " + running) }
+
+// seenBy hides the operation of a permissive cell from the requests that share a view.
+func (w *world) seenBy(running operation.Set, requests ...operation.Kind) operation.Set {
+	if request, kind, _ := strings.Cut(string(w.bug), " ignores "); slices.Contains(requests, operation.Kind(request)) {
+		return running.Without(operation.Kind(kind))
+	}
+	return running
+}
 
 // action is something that a user does, or a fault.
 type action struct {
@@ -115,13 +129,19 @@ type overlap struct {
 func play(w *world, seen func(overlap)) {
 	w.notef("%d instances, %d read replicas, %+v", w.count(), w.wantedReaders, w.cluster.Spec.UpdateStrategy)
 	for n := range 3 + w.rng.IntN(6) {
-		w.awaitStep()
+		if !w.atOnce {
+			w.awaitStep()
+		}
+		w.atOnce = false
 		next := w.chooseAction(n == 0)
 		for _, running := range w.operations() {
 			seen(overlap{next.name, running.Kind})
 		}
 		if len(w.unfinishedBackups()) > 0 {
 			seen(overlap{next.name, operation.Backup})
+		}
+		if len(w.tableRestores) > 0 {
+			seen(overlap{next.name, operation.TableRestore})
 		}
 		w.notef("> %s", next.name)
 		next.do(w)
@@ -136,6 +156,10 @@ func play(w *world, seen func(overlap)) {
 // chooseAction often begins with one of the two operations that have the most steps.
 func (w *world) chooseAction(first bool) action {
 	switch {
+	case len(w.only) > 0:
+		return w.only[w.rng.IntN(len(w.only))]
+	case w.remote != nil && w.rng.IntN(2) == 0:
+		return connectedActions[w.rng.IntN(len(connectedActions))]
 	case first && w.rng.IntN(2) == 0:
 		return userActions[w.rng.IntN(2)]
 	case w.rng.IntN(5) == 0:
@@ -147,9 +171,11 @@ func (w *world) chooseAction(first bool) action {
 // awaitStep lets a random number of steps of the running operations pass, so that short steps are hit as often as long
 // ones.
 func (w *world) awaitStep() {
-	position := func() [4]string {
+	position := func() [5]string {
 		p := w.progress()
-		return [...]string{string(w.restoreStatus().Step), string(w.cluster.Status.ScalingStep()), string(p.Phase), string(p.WaitingFor)}
+		return [...]string{
+			string(w.restoreStatus().Step), string(w.cluster.Status.ScalingStep()), string(p.Phase), string(p.WaitingFor), w.connectedStep(),
+		}
 	}
 	for range []int{0, 1, 1, 2, 3, 4, 6, 9, 14}[w.rng.IntN(9)] {
 		before := position()
@@ -190,6 +216,10 @@ func (w *world) converge() {
 }
 
 func (w *world) followAdvice() {
+	if w.remote != nil {
+		w.remote.cut = false
+		w.bringWritesHere()
+	}
 	switch p := w.progress(); {
 	case w.specInvalid():
 		w.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = w.cluster.Status.MySQL.Version })

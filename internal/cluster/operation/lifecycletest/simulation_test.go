@@ -10,11 +10,13 @@ import (
 	"strings"
 	"sync"
 	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 )
 
 // make simulate-lifecycle sets these flags.
 var (
-	seeds = flag.Uint64("seeds", 100, "how many scenarios TestSimulation plays")
+	seeds = flag.Uint64("seeds", 100, "how many seeds TestSimulation plays")
 	seed  = flag.Uint64("seed", 0, "the first seed")
 )
 
@@ -26,8 +28,33 @@ const (
 	coveringSeeds = 20000
 )
 
-// TestSimulation plays random scenarios on all processors. Each depends only on its seed.
+// TestSimulation plays each seed with a cluster on its own, and with one that imports or is a site.
 func TestSimulation(t *testing.T) {
+	// The model has every operation but the deletion of the cluster.
+	t.Run("alone", func(t *testing.T) {
+		const operations = 14
+		overlaps := simulate(t, newWorld)
+		if want := operations * (len(userActions) + len(faults)); *seeds >= coveringSeeds && len(overlaps) < want {
+			t.Errorf("only %d of %d pairs of an action and an operation occurred", len(overlaps), want)
+		}
+	})
+	t.Run("connected", func(t *testing.T) {
+		overlaps := simulate(t, newConnectedWorld)
+		for _, kind := range []operation.Kind{
+			operation.Following, operation.ImportCutover, operation.SiteSwitchover, operation.TableRestore, operation.IndexBuild,
+		} {
+			for _, a := range slices.Concat(userActions, faults, connectedActions) {
+				if *seeds >= coveringSeeds/2 && overlaps[overlap{a.name, kind}] == 0 {
+					t.Errorf("%q never occurred during %s", a.name, kind)
+				}
+			}
+		}
+	})
+}
+
+// simulate plays random scenarios on all processors. Each depends only on its seed.
+func simulate(t *testing.T, create func(uint64, bug) *world) map[overlap]int {
+	t.Helper()
 	var mu sync.Mutex
 	failures, overlaps := map[uint64]error{}, map[overlap]int{}
 	var players sync.WaitGroup
@@ -36,7 +63,7 @@ func TestSimulation(t *testing.T) {
 		players.Go(func() {
 			for n := *seed + worker; n < *seed+*seeds; n += workers {
 				var seen []overlap
-				w := newWorld(n, "")
+				w := create(n, "")
 				play(w, func(o overlap) { seen = append(seen, o) })
 				mu.Lock()
 				for _, o := range seen {
@@ -52,18 +79,14 @@ func TestSimulation(t *testing.T) {
 	players.Wait()
 	for n, failed := range slices.Sorted(maps.Keys(failures))[:min(len(failures), maxListed)] {
 		if t.Errorf("seed %d: %v", failed, failures[failed]); n < maxTraced {
-			w := newWorld(failed, "")
+			w := create(failed, "")
 			w.trace = []string{}
 			play(w, func(overlap) {})
 			t.Log("\n" + strings.Join(w.trace, "\n"))
 		}
 	}
 	t.Logf("%d of %d scenarios failed; %d different actions met different operations", len(failures), *seeds, len(overlaps))
-	// The model has every operation but the deletion of the cluster.
-	const operations = 14
-	if want := operations * (len(userActions) + len(faults)); *seeds >= coveringSeeds && len(overlaps) < want {
-		t.Errorf("only %d of %d pairs of an action and an operation occurred", len(overlaps), want)
-	}
+	return overlaps
 }
 
 // These seeds are too rare for the default range. They must be found again if the scenarios change.
@@ -90,15 +113,55 @@ func TestSimulationFindsPlantedBugs(t *testing.T) {
 	} {
 		t.Run(string(planted), func(t *testing.T) {
 			t.Parallel()
-			const limit = 3000
-			for n := range uint64(limit) {
-				w := newWorld(n, planted)
-				if play(w, func(overlap) {}); w.err != nil && strings.HasPrefix(w.err.Error(), invariant) {
-					t.Logf("seed %d: %v", n, w.err)
-					return
-				}
-			}
-			t.Errorf("no seed below %d violates %s", limit, invariant)
+			expectViolation(t, newWorld, planted, invariant)
 		})
 	}
+}
+
+// The scenarios have only cutovers and one other action, so that few seeds are needed.
+func TestSimulationFindsPermissiveCells(t *testing.T) {
+	type test struct{ action, violation string }
+	tests := map[bug]test{
+		permissive(operation.SiteSwitchover, operation.TableRestore): {"restore tables", "L8: the staging"},
+		permissive(operation.SiteSwitchover, operation.IndexBuild):   {"prove an index", "L8: the site closes"},
+		permissive(operation.IndexBuild, operation.Following):        {"prove an index", "L8: an index"},
+		handoverIgnoresTableRestores:                                 {"restore tables", "L8: the staging"},
+	}
+	for request, name := range map[operation.Kind]string{
+		operation.Update: "change a setting", operation.ReadReplicaUpdate: "change a setting", operation.Restart: "restart one",
+		operation.ScaleIn: "scale", operation.VolumeReplacement: "change the StorageClass",
+	} {
+		for _, cutover := range []operation.Kind{operation.ImportCutover, operation.SiteSwitchover} {
+			tests[permissive(request, cutover)] = test{name, "L7: " + string(request)}
+		}
+	}
+	for planted, tc := range tests {
+		t.Run(string(planted), func(t *testing.T) {
+			t.Parallel()
+			expectViolation(t, func(n uint64, b bug) *world {
+				w := newConnectedWorld(n, b)
+				w.only = slices.DeleteFunc(slices.Concat(userActions, connectedActions), func(a action) bool {
+					return a.name != tc.action && !strings.HasPrefix(a.name, "cut over")
+				})
+				return w
+			}, planted, tc.violation)
+		})
+	}
+}
+
+func expectViolation(t *testing.T, create func(uint64, bug) *world, planted bug, invariant string) {
+	t.Helper()
+	const limit = 3000
+	for n := range uint64(limit) {
+		w := create(n, planted)
+		if play(w, func(overlap) {}); w.err != nil && strings.HasPrefix(w.err.Error(), invariant) {
+			t.Logf("seed %d: %v", n, w.err)
+			w = create(n, "")
+			if play(w, func(overlap) {}); w.err != nil {
+				t.Errorf("it also fails without the bug: %v", w.err)
+			}
+			return
+		}
+	}
+	t.Errorf("no seed below %d violates %s", limit, invariant)
 }

@@ -62,6 +62,14 @@ type world struct {
 	store      *store
 	own, other *site
 
+	// remote is nil unless the cluster imports or is a site.
+	remote *remote
+	// atOnce makes the next action follow in the same tick.
+	atOnce bool
+	// only limits the scenario to these actions, unless it is empty.
+	only []action
+
+	writers
 	oracle
 }
 
@@ -235,11 +243,17 @@ func (w *world) step() {
 	w.runKubernetes()
 	w.runInstances()
 	w.runStore()
+	controllers := []func(){w.reconcileCluster, w.reconcileReader, w.reconcileRestore, w.reconcileBackups}
+	if w.remote != nil {
+		w.runRemote()
+		w.runTableJobs()
+		controllers = append(controllers, w.reconcileCutover, w.reconcileTableRestores, w.reconcileIndexes)
+		defer func(before *mysqlv1.MySQLCluster) { w.cached = before }(w.cluster.DeepCopy())
+	}
 	if w.now.Before(w.operatorDownUntil) {
 		w.seenSince = w.now
 		return
 	}
-	controllers := [...]func(){w.reconcileCluster, w.reconcileReader, w.reconcileRestore, w.reconcileBackups}
 	w.rng.Shuffle(len(controllers), func(a, b int) { controllers[a], controllers[b] = controllers[b], controllers[a] })
 	for _, reconcile := range controllers {
 		if w.rng.IntN(6) > 0 {
