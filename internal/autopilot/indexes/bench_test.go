@@ -14,7 +14,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
 )
@@ -64,7 +64,7 @@ func (w world) benchmark(t *testing.T, database string, application func()) {
 	ctx, request := t.Context(), task.Indexes{Databases: []string{database}}
 	var originals []index.Proven
 	x := index.Proven{Database: database}
-	must(t, statements.Each(ctx, w.DB, "SELECT DISTINCT TABLE_NAME, INDEX_NAME FROM information_schema.STATISTICS WHERE NON_UNIQUE AND TABLE_SCHEMA = "+
+	must(t, resultset.Each(ctx, w.DB, "SELECT DISTINCT TABLE_NAME, INDEX_NAME FROM information_schema.STATISTICS WHERE NON_UNIQUE AND TABLE_SCHEMA = "+
 		literal(database), []any{&x.Table, &x.Name}, func() { originals = append(originals, x) }))
 	alter := func(visibility string, wanted func(string) bool) {
 		for _, x := range originals {

@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const (
@@ -82,7 +82,7 @@ func (r *runner) explain(ctx context.Context, q query) (accesses []*index.Access
 		level, text string
 		code        int
 	)
-	err = statements.Each(ctx, r.conn, "SHOW WARNINGS", []any{&level, &code, &text}, func() {
+	err = resultset.Each(ctx, r.conn, "SHOW WARNINGS", []any{&level, &code, &text}, func() {
 		if code == noteRewritten {
 			accesses = index.Accesses(text)
 		}
@@ -110,6 +110,6 @@ func (r *runner) reads(ctx context.Context) (sum int64, err error) {
 		name  string
 		count int64
 	)
-	err = statements.Each(ctx, r.conn, "SHOW SESSION STATUS LIKE 'Handler_read%'", []any{&name, &count}, func() { sum += count })
+	err = resultset.Each(ctx, r.conn, "SHOW SESSION STATUS LIKE 'Handler_read%'", []any{&name, &count}, func() { sum += count })
 	return sum, err
 }

@@ -11,7 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/index"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // maxOwn is the most indexes that are created automatically in one table. Each one slows down its writes.
@@ -31,7 +31,7 @@ type table struct {
 func literal(text string) string { return fmt.Sprintf("_utf8mb3 X'%x'", text) }
 
 // readTable returns no columns unless the name is that of an InnoDB table.
-func readTable(ctx context.Context, db statements.Querier, name index.Table) (*table, error) {
+func readTable(ctx context.Context, db resultset.Querier, name index.Table) (*table, error) {
 	t := &table{Table: name, lengths: map[string]int32{}, indexes: map[string][]string{}}
 	where := " WHERE TABLE_SCHEMA = " + literal(name.Database) + " AND TABLE_NAME = " + literal(name.Name)
 	var (
@@ -40,13 +40,13 @@ func readTable(ctx context.Context, db statements.Querier, name index.Table) (*t
 	)
 	// Four prefixes of 191 characters fit into the longest key.
 	return t, errors.Join(
-		statements.Each(ctx, db, `SELECT COLUMN_NAME, IF(CHARACTER_MAXIMUM_LENGTH > 255, 191, IF(DATA_TYPE IN ('tinytext', 'tinyblob'), 63, 0))
+		resultset.Each(ctx, db, `SELECT COLUMN_NAME, IF(CHARACTER_MAXIMUM_LENGTH > 255, 191, IF(DATA_TYPE IN ('tinytext', 'tinyblob'), 63, 0))
 			FROM information_schema.COLUMNS`+where+` AND DATA_TYPE <> 'json'
 			AND EXISTS (SELECT 1 FROM information_schema.TABLES`+where+` AND ENGINE = 'InnoDB')`,
 			[]any{&column, &length}, func() { t.lengths[column] = length }),
-		statements.Each(ctx, db, "SELECT INDEX_NAME, COALESCE(COLUMN_NAME, '') FROM information_schema.STATISTICS"+where+" ORDER BY SEQ_IN_INDEX",
+		resultset.Each(ctx, db, "SELECT INDEX_NAME, COALESCE(COLUMN_NAME, '') FROM information_schema.STATISTICS"+where+" ORDER BY SEQ_IN_INDEX",
 			[]any{&owner, &column}, func() { t.indexes[owner] = append(t.indexes[owner], column) }),
-		statements.Each(ctx, db, "SELECT COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE"+where+
+		resultset.Each(ctx, db, "SELECT COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE"+where+
 			" AND REFERENCED_TABLE_NAME IS NOT NULL AND ORDINAL_POSITION = 1", []any{&column}, func() { t.foreign = append(t.foreign, column) }))
 }
 

@@ -12,7 +12,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // Queries of the operator and of monitoring tools name system schemas, and a sample of a query that always fails could
@@ -46,7 +46,7 @@ func ReadWorkload(ctx context.Context, instances map[string]*sql.DB) (Workload, 
 		var q query
 		found := map[key]query{}
 		limited, cancel := context.WithTimeout(ctx, time.Minute)
-		err := statements.Each(limited, db, digestQuery,
+		err := resultset.Each(limited, db, digestQuery,
 			[]any{&q.schema, &q.digest, &q.text, &q.sample, &q.calls, &q.examined, &q.needed, &q.seconds, &q.mode},
 			func() { found[q.key] = q })
 		cancel()

@@ -6,31 +6,17 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // queryRows returns a result that has no NULL as text.
 func queryRows(ctx context.Context, db *sql.DB, query string) ([][]string, error) {
-	rows, err := db.QueryContext(ctx, query)
+	rows, err := resultset.Strings(ctx, db, query)
 	if err != nil {
 		return nil, fmt.Errorf("read the data dictionary: %w", err)
 	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	columns, err := rows.Columns()
-	if err != nil {
-		return nil, fmt.Errorf("read the data dictionary: %w", err)
-	}
-	var result [][]string
-	for rows.Next() {
-		values, into := make([]string, len(columns)), make([]any, len(columns))
-		for i := range values {
-			into[i] = &values[i]
-		}
-		if err := rows.Scan(into...); err != nil {
-			return nil, fmt.Errorf("read the data dictionary: %w", err)
-		}
-		result = append(result, values)
-	}
-	return result, rows.Err()
+	return rows, nil
 }
 
 // queryStrings returns the first column of a result.

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
@@ -112,19 +113,11 @@ func (w *restoration) drill(ctx context.Context, server *tempserver.Server) erro
 }
 
 func checkTable(ctx context.Context, db *sql.DB, quotedName string) error {
-	rows, err := db.QueryContext(ctx, "CHECK TABLE "+quotedName)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	for rows.Next() {
-		var table, operation, kind, text string
-		if err := rows.Scan(&table, &operation, &kind, &text); err != nil {
-			return err
-		}
-		if kind == "error" || kind == "Error" || kind == "status" && text != "OK" {
+	rows, err := resultset.Strings(ctx, db, "CHECK TABLE "+quotedName)
+	for _, row := range rows {
+		if kind, text := row[2], row[3]; kind == "error" || kind == "Error" || kind == "status" && text != "OK" {
 			return task.Permanent(errors.New(text))
 		}
 	}
-	return rows.Err()
+	return err
 }

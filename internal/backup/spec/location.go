@@ -70,11 +70,6 @@ func SamePath(a, b mysqlv1.StoragePath) bool {
 	return strings.TrimSuffix(string(a), "/") == strings.TrimSuffix(string(b), "/")
 }
 
-// IsObjectStore reports whether the location is reached over HTTP, with a Secret.
-func (l Location) IsObjectStore() bool {
-	return l.Scheme == SchemeS3 || l.Scheme == SchemeAzure || l.Scheme == SchemeGCS
-}
-
 var (
 	containerName = regexp.MustCompile(`^[a-z0-9]+(-[a-z0-9]+)*$`)
 	gcsBucketName = regexp.MustCompile(`^[a-z0-9][-_.a-z0-9]{1,220}[a-z0-9]$`)

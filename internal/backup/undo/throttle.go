@@ -5,11 +5,11 @@ package undo
 import (
 	"context"
 	"database/sql"
-	"slices"
 	"strconv"
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
@@ -67,23 +67,10 @@ func (t *throttle) follow(ctx context.Context, replica string, db *sql.DB) {
 func lagOf(ctx context.Context, db *sql.DB) time.Duration {
 	ctx, cancel := context.WithTimeout(ctx, lagTimeout)
 	defer cancel()
-	rows, err := db.QueryContext(ctx, "SHOW REPLICA STATUS")
-	if err != nil {
+	rows, err := resultset.Named(ctx, db, "SHOW REPLICA STATUS")
+	if err != nil || len(rows) == 0 {
 		return 0
 	}
-	defer func() { _ = rows.Close() }() // only the first row is read
-	names, _ := rows.Columns()          // it fails only for closed rows
-	values, at := make([]any, len(names)), slices.Index(names, "Seconds_Behind_Source")
-	for i := range values {
-		values[i] = new(sql.RawBytes)
-	}
-	if at < 0 || !rows.Next() || rows.Err() != nil {
-		return 0
-	}
-	var behind sql.NullString
-	if values[at] = &behind; rows.Scan(values...) != nil {
-		return 0
-	}
-	seconds, _ := strconv.Atoi(behind.String) // NULL means that replication is stopped
+	seconds, _ := strconv.Atoi(rows[0]["Seconds_Behind_Source"]) // NULL means that replication is stopped
 	return time.Duration(seconds) * time.Second
 }

@@ -15,7 +15,8 @@ const (
 	maxMarks = 256
 	// maxStateGap is the longest time between two states for which the second dates the transactions between them.
 	maxStateGap = 30 * time.Second
-	// farBehind is the least lag that is reported on weak evidence. A smaller one could let a cutover or a switchover begin.
+	// farBehind is the least lag that is reported on weak evidence. A smaller one could let a cutover or a switchover
+	// begin.
 	farBehind = time.Minute
 )
 
@@ -122,7 +123,8 @@ func (m *LagMeter) oldest(now time.Time) (age time.Duration, known bool) {
 }
 
 // OldestMissing returns the age in seconds of the oldest transaction that the follower lacks, or nil. It suits a source
-// whose states arrive late. A large lower bound is returned too, or a follower that receives nothing would raise no alert.
+// whose states arrive late. A large lower bound is returned too, or a follower that receives nothing would raise no
+// alert.
 func (m *LagMeter) OldestMissing(now time.Time) *int64 {
 	if age, known := m.oldest(now); known || age >= farBehind {
 		return new(int64(age.Seconds()))

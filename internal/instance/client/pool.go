@@ -10,6 +10,10 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/grpc"
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
@@ -239,4 +243,18 @@ func (p *Pool) link(key Key) *link {
 		p.links[key], l = next, next
 	}
 	return l
+}
+
+// service returns the client of one gRPC service of an instance.
+func service[C any](p *Pool, key Key, newClient func(grpc.ClientConnInterface) C) (none C, _ error) {
+	l := p.link(key)
+	if l == nil {
+		return none, ErrUnknown
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	if l.conn == nil {
+		return none, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
+	}
+	return newClient(l.conn), nil
 }

@@ -18,19 +18,13 @@ const routingTimeout = time.Second
 // SetReads tells an instance whether the -ro Service selects it. It succeeds for a manager of release 0.2.0, which
 // lacks the service and gets no connections from the router.
 func (p *Pool) SetReads(ctx context.Context, key Key, request *wire.SetReadsRequest) error {
-	l := p.link(key)
-	if l == nil {
-		return ErrUnknown
-	}
-	l.mu.Lock()
-	conn := l.conn
-	l.mu.Unlock()
-	if conn == nil {
-		return status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
+	c, err := service(p, key, wire.NewRoutingClient)
+	if err != nil {
+		return err
 	}
 	ctx, cancel := context.WithTimeout(ctx, routingTimeout)
 	defer cancel()
-	_, err := wire.NewRoutingClient(conn).SetReads(ctx, request)
+	_, err = c.SetReads(ctx, request)
 	if status.Code(err) == codes.Unimplemented {
 		return nil
 	}

@@ -18,19 +18,13 @@ const settingsTimeout = time.Second
 // ApplySettings asks an instance to change its settings without a restart. A manager of release 0.2.0 lacks the
 // service, and is reported as needing a restart.
 func (p *Pool) ApplySettings(ctx context.Context, key Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
-	l := p.link(key)
-	if l == nil {
-		return nil, ErrUnknown
-	}
-	l.mu.Lock()
-	conn := l.conn
-	l.mu.Unlock()
-	if conn == nil {
-		return nil, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
+	c, err := service(p, key, wire.NewSettingsClient)
+	if err != nil {
+		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
 	defer cancel()
-	reply, err := wire.NewSettingsClient(conn).Apply(ctx, request)
+	reply, err := c.Apply(ctx, request)
 	if status.Code(err) == codes.Unimplemented {
 		return &wire.SettingsReply{
 			State: wire.SettingsState_SETTINGS_STATE_NEEDS_RESTART, Message: "its instance manager cannot change settings online",

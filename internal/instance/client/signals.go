@@ -26,7 +26,7 @@ var ErrNoSignals = errors.New("the instance manager does not report signals")
 // ReadSignals passes the settings to an instance and returns its report. The query guard stops killing three windows
 // after the last call.
 func (p *Pool) ReadSignals(ctx context.Context, key Key, settings signals.Settings) (signals.Report, error) {
-	c, err := p.signalsClient(key)
+	c, err := service(p, key, wire.NewSignalsClient)
 	if err != nil {
 		return signals.Report{}, err
 	}
@@ -65,7 +65,7 @@ func (p *Pool) AcknowledgeKills(ctx context.Context, key Key, kills []signals.Ki
 	if len(kills) == 0 {
 		return nil
 	}
-	c, err := p.signalsClient(key)
+	c, err := service(p, key, wire.NewSignalsClient)
 	if err != nil {
 		return err
 	}
@@ -79,17 +79,4 @@ func (p *Pool) AcknowledgeKills(ctx context.Context, key Key, kills []signals.Ki
 		return fmt.Errorf("acknowledge the kills of %s: %w", key.Instance, err)
 	}
 	return nil
-}
-
-func (p *Pool) signalsClient(key Key) (wire.SignalsClient, error) {
-	l := p.link(key)
-	if l == nil {
-		return nil, ErrUnknown
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.conn == nil {
-		return nil, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
-	}
-	return wire.NewSignalsClient(l.conn), nil
 }

@@ -6,8 +6,6 @@ import (
 	"context"
 
 	"google.golang.org/grpc"
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
@@ -42,24 +40,11 @@ func (p *Pool) ChangeVersion(ctx context.Context, key Key, order *wire.VersionOr
 func callUpgrade[Q, R any](ctx context.Context, p *Pool, key Key,
 	method func(wire.UpgradeClient, context.Context, *Q, ...grpc.CallOption) (*R, error), request *Q,
 ) (*R, error) {
-	c, err := p.upgradeClient(key)
+	c, err := service(p, key, wire.NewUpgradeClient)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, orderTimeout)
 	defer cancel()
 	return method(c, ctx, request)
-}
-
-func (p *Pool) upgradeClient(key Key) (wire.UpgradeClient, error) {
-	l := p.link(key)
-	if l == nil {
-		return nil, ErrUnknown
-	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.conn == nil {
-		return nil, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
-	}
-	return wire.NewUpgradeClient(l.conn), nil
 }

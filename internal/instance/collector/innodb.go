@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"fmt"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -20,7 +21,7 @@ func readInnoDB(ctx context.Context, db *sql.DB, b *batch) error {
 		value float64
 	)
 	metrics := map[string]string{"lock_deadlocks": deadlocks, "trx_rseg_history_len": purgeBacklog}
-	if err := statements.Each(ctx, db, innodbQuery, []any{&name, &value}, func() { b.add(metrics[name], value) }); err != nil {
+	if err := resultset.Each(ctx, db, innodbQuery, []any{&name, &value}, func() { b.add(metrics[name], value) }); err != nil {
 		return fmt.Errorf("read the InnoDB metrics: %w", err)
 	}
 	return nil

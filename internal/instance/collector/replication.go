@@ -15,6 +15,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // exportedColumns are the columns of SHOW REPLICA STATUS that are exported.
@@ -36,30 +37,11 @@ func readReplica(ctx context.Context, db *sql.DB, b *batch) error {
 }
 
 func readChannels(ctx context.Context, db *sql.DB, b *batch) error {
-	rows, err := db.QueryContext(ctx, "SHOW REPLICA STATUS")
-	if err != nil {
-		return err
-	}
-	defer func() { _ = rows.Close() }() // Err reports the failure
-	names, err := rows.Columns()
-	if err != nil {
-		return err
-	}
-	values, columns := make([]sql.NullString, len(names)), make([]any, len(names))
-	for i := range values {
-		columns[i] = &values[i]
-	}
-	for rows.Next() {
-		if err := rows.Scan(columns...); err != nil {
-			return err
-		}
-		row := make(map[string]string, len(names))
-		for i, name := range names {
-			row[name] = values[i].String
-		}
+	rows, err := resultset.Named(ctx, db, "SHOW REPLICA STATUS")
+	for _, row := range rows {
 		b.addChannel(row)
 	}
-	return rows.Err()
+	return err
 }
 
 func (b *batch) addChannel(row map[string]string) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -21,7 +22,7 @@ const exportedVariables = `innodb_buffer_pool_size innodb_log_buffer_size innodb
 // readStatus exports every numeric status variable. performance_schema.global_status lacks the Com_* variables.
 func readStatus(ctx context.Context, db *sql.DB, b *batch) error {
 	var name, text sql.NullString
-	err := statements.Each(ctx, db, "SHOW GLOBAL STATUS", []any{&name, &text}, func() {
+	err := resultset.Each(ctx, db, "SHOW GLOBAL STATUS", []any{&name, &text}, func() {
 		if value, ok := parseValue(text.String); ok {
 			b.addStatus(metricWord(name.String), value)
 		}
@@ -101,7 +102,7 @@ func readVariables(ctx context.Context, db *sql.DB, b *batch) error {
 		columns = append(columns, &values[i])
 	}
 	query := statements.Select + "@@innodb_version, @@version, @@version_comment, @@GLOBAL." + strings.Join(names, ", @@GLOBAL.")
-	err := statements.Each(ctx, db, query, columns, func() {
+	err := resultset.Each(ctx, db, query, columns, func() {
 		b.add(versionInfo, 1, innodb, release, comment)
 		for i, name := range names {
 			b.add(prefixVariables+name, values[i])

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -23,7 +24,7 @@ func readThreads(ctx context.Context, db *sql.DB, b *batch) error {
 		count          float64
 	)
 	byCommand, byState := map[[2]string]float64{}, map[string]float64{}
-	err := statements.Each(ctx, db, threadsQuery, []any{&command, &state, &count}, func() {
+	err := resultset.Each(ctx, db, threadsQuery, []any{&command, &state, &count}, func() {
 		byCommand[[2]string{stateLabel(command), stateLabel(state)}] += count
 		if command == "Sleep" {
 			state = "idle"

@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/script"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -71,10 +72,8 @@ func (s *service) work(ctx context.Context, env component.Env, j job) {
 			return
 		}
 		log.Error(err, "Failed to record the result of the initial SQL")
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, recordInterval) {
 			return
-		case <-time.After(recordInterval):
 		}
 	}
 }

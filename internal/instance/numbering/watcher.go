@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -53,10 +54,8 @@ func (w *watcher) Run(ctx context.Context, env component.Env) error {
 			env.Log.Error(err, "Failed to compare numbered rows with the replicas")
 			wait = retryInterval
 		}
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, wait) {
 			return nil
-		case <-time.After(wait):
 		}
 	}
 }

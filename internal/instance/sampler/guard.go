@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/guard"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -124,7 +125,7 @@ func querySessions(ctx context.Context, conn *sql.Conn, filter string) ([]guard.
 		&r.Connection, &r.User, &r.Idle, &r.state, &r.text, &r.Event, &r.event, &r.runningMilliseconds, &r.nested,
 		&r.Blocked, &r.Transaction, &r.ChangedRows, &r.idleSeconds,
 	}
-	if err := statements.Each(ctx, conn, sessionsQuery+"("+filter+")", columns, func() { rows = append(rows, r) }); err != nil {
+	if err := resultset.Each(ctx, conn, sessionsQuery+"("+filter+")", columns, func() { rows = append(rows, r) }); err != nil {
 		return nil, fmt.Errorf("read the sessions: %w", err)
 	}
 	if err := addPreparedTexts(ctx, conn, rows); err != nil {
@@ -153,7 +154,7 @@ func addPreparedTexts(ctx context.Context, conn *sql.Conn, rows []sessionRow) er
 		connection int64
 		text       string
 	)
-	return statements.Each(ctx, conn, `SELECT ID, LEFT(INFO, 1024) FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL`,
+	return resultset.Each(ctx, conn, `SELECT ID, LEFT(INFO, 1024) FROM information_schema.PROCESSLIST WHERE INFO IS NOT NULL`,
 		[]any{&connection, &text}, func() {
 			if r := missing[connection]; r != nil {
 				r.text = text
@@ -203,7 +204,7 @@ func markBlockers(ctx context.Context, conn *sql.Conn, sessions []guard.Session)
 	}
 	var connection int64
 	blockers := map[int64]bool{}
-	if err := statements.Each(ctx, conn, blockersQuery, []any{&connection}, func() { blockers[connection] = true }); err != nil {
+	if err := resultset.Each(ctx, conn, blockersQuery, []any{&connection}, func() { blockers[connection] = true }); err != nil {
 		return fmt.Errorf("read the lock waits: %w", err)
 	}
 	for i := range sessions {

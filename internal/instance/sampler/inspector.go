@@ -14,7 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -49,10 +50,8 @@ func (in *inspector) Run(ctx context.Context, env component.Env) error {
 	// The first inspection waits for a window, so that it does not compete with a server that has just started.
 	last, windows, pause := time.Now(), 1, time.Duration(0)
 	for {
-		select {
-		case <-ctx.Done():
+		if !backoff.Sleep(ctx, signals.MinWindow) {
 			return nil
-		case <-time.After(signals.MinWindow):
 		}
 		settings := in.store.settings(time.Now())
 		snapshot, _ := env.Latest()
@@ -131,7 +130,7 @@ func readNeeded(ctx context.Context, conn *sql.Conn) (needed map[name]bool, comp
 		`SELECT REFERENCED_TABLE_SCHEMA, REFERENCED_TABLE_NAME, '', REFERENCED_COLUMN_NAME FROM information_schema.KEY_COLUMN_USAGE
 			WHERE REFERENCED_TABLE_NAME IS NOT NULL AND ORDINAL_POSITION = 1`,
 	} {
-		err := statements.Each(ctx, conn, query, []any{&n.schema, &n.table, &n.index, &n.column}, func() {
+		err := resultset.Each(ctx, conn, query, []any{&n.schema, &n.table, &n.index, &n.column}, func() {
 			needed[name{n.schema, n.table, n.index, strings.ToLower(n.column)}] = true
 		})
 		if err != nil {
@@ -150,7 +149,7 @@ func eachTable(ctx context.Context, conn *sql.Conn, use func(schema.Table)) erro
 		unique bool
 		part   schema.Part
 	)
-	err := statements.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, INDEX_NAME, NON_UNIQUE = 0,
+	err := resultset.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, INDEX_NAME, NON_UNIQUE = 0,
 			COALESCE(LOWER(COLUMN_NAME), ''), COALESCE(SUB_PART, 0), COLLATION <=> 'D'
 		FROM information_schema.STATISTICS WHERE INDEX_TYPE = 'BTREE' AND IS_VISIBLE = 'YES' AND TABLE_SCHEMA`+userSchemas+`
 		ORDER BY TABLE_SCHEMA, TABLE_NAME, INDEX_NAME, SEQ_IN_INDEX`,
@@ -177,12 +176,12 @@ func readAutoIncrements(ctx context.Context, conn *sql.Conn, inspection *schema.
 		columnType string
 	)
 	values := map[name]uint64{}
-	err := statements.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, COALESCE(AUTO_INCREMENT, 0) FROM information_schema.TABLES
+	err := resultset.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, COALESCE(AUTO_INCREMENT, 0) FROM information_schema.TABLES
 		WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA`+userSchemas, []any{&n.schema, &n.table, &next}, func() { values[n] = next })
 	if err != nil {
 		return err
 	}
-	return statements.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, COLUMN_TYPE FROM information_schema.COLUMNS
+	return resultset.Each(ctx, conn, `SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, COLUMN_TYPE FROM information_schema.COLUMNS
 		WHERE EXTRA LIKE '%auto_increment%' AND TABLE_SCHEMA`+userSchemas,
 		[]any{&n.schema, &n.table, &n.column, &columnType}, func() {
 			column := signals.AutoIncrement{Schema: n.schema, Table: n.table, Column: n.column, Type: columnType}

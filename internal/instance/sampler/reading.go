@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/anomaly"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
@@ -72,7 +73,7 @@ func readStatus(ctx context.Context, conn *sql.Conn, t *signals.Sample) error {
 		names = append(names, "'"+n+"'")
 	}
 	query := `SELECT VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME IN (` + strings.Join(names, ",") + `)`
-	err := statements.Each(ctx, conn, query, []any{&name, &value}, func() {
+	err := resultset.Each(ctx, conn, query, []any{&name, &value}, func() {
 		if field := fields[name]; field != nil {
 			*field = value
 			found++

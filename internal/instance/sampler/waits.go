@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -27,13 +28,13 @@ const (
 )
 
 // observeWaits adds what the running client sessions wait for.
-func observeWaits(ctx context.Context, db statements.Querier, waits *signals.Waits) error {
+func observeWaits(ctx context.Context, db resultset.Querier, waits *signals.Waits) error {
 	var (
 		user, state      string
 		thread, rowLocks int
 		states           []string
 	)
-	err := statements.Each(ctx, db, waitsQuery, []any{&user, &state, &thread, &rowLocks}, func() {
+	err := resultset.Each(ctx, db, waitsQuery, []any{&user, &state, &thread, &rowLocks}, func() {
 		if !statements.IsClient(user) {
 			return
 		}

@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const table = "mysql." + naming.TableEvents
@@ -58,20 +59,12 @@ func (s session) records(ctx context.Context) ([]record, error) {
 }
 
 func queryAll[T any](ctx context.Context, s session, query string, fields func(*T) []any) ([]T, error) {
-	rows, err := s.QueryContext(ctx, query)
-	if err != nil {
+	var all []T
+	var one T
+	if err := resultset.Each(ctx, s, query, fields(&one), func() { all = append(all, one) }); err != nil {
 		return nil, fmt.Errorf("read the scheduled events: %w", err)
 	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	var all []T
-	for rows.Next() {
-		var one T
-		if err := rows.Scan(fields(&one)...); err != nil {
-			return nil, fmt.Errorf("read the scheduled events: %w", err)
-		}
-		all = append(all, one)
-	}
-	return all, rows.Err()
+	return all, nil
 }
 
 // createTable checks read_only immediately before, because DDL cannot have a condition.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -26,16 +27,16 @@ var (
 )
 
 // readDeadlock returns nil if there has been none.
-func readDeadlock(ctx context.Context, db statements.Querier) (*activity.Deadlock, error) {
+func readDeadlock(ctx context.Context, db resultset.Querier) (*activity.Deadlock, error) {
 	ctx, cancel := context.WithTimeout(ctx, deadlockTimeout)
 	defer cancel()
 	var (
 		count                int64
 		engine, name, status string
 	)
-	err := statements.Each(ctx, db, deadlocksQuery, []any{&count}, func() {})
+	err := resultset.Each(ctx, db, deadlocksQuery, []any{&count}, func() {})
 	if err == nil && count > 0 {
-		err = statements.Each(ctx, db, "SHOW ENGINE INNODB STATUS", []any{&engine, &name, &status}, func() {})
+		err = resultset.Each(ctx, db, "SHOW ENGINE INNODB STATUS", []any{&engine, &name, &status}, func() {})
 	}
 	if err != nil {
 		return nil, fmt.Errorf("read the last deadlock: %w", err)

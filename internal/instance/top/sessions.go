@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -66,14 +67,14 @@ func isTaskAccount(user string) bool {
 }
 
 // readThreads returns the sessions by thread ID.
-func readThreads(ctx context.Context, db statements.Querier, filter string) (map[uint64]thread, error) {
+func readThreads(ctx context.Context, db resultset.Querier, filter string) (map[uint64]thread, error) {
 	var (
 		id uint64
 		t  thread
 	)
 	threads := map[uint64]thread{}
 	columns := []any{&id, &t.ID, &t.User, &t.Host, &t.Seconds, &t.Text, &t.command, &t.kind, &t.committing}
-	err := statements.Each(ctx, db, sessionsQuery+filter, columns, func() {
+	err := resultset.Each(ctx, db, sessionsQuery+filter, columns, func() {
 		t.User, t.Host, t.Text = statements.Printable(t.User), statements.Printable(t.Host), statements.Normalize(t.Text)
 		t.Protected = t.protection()
 		threads[id] = t
@@ -121,13 +122,13 @@ func Sessions(ctx context.Context, paths layout.Paths) (s activity.Snapshot, err
 	return s, nil
 }
 
-func addLimits(ctx context.Context, db statements.Querier, s *activity.Snapshot) error {
+func addLimits(ctx context.Context, db resultset.Querier, s *activity.Snapshot) error {
 	var (
 		user  string
 		limit int
 	)
 	s.UserLimits = map[string]int{}
-	err := statements.Each(ctx, db, limitsQuery, []any{&s.MaxConnections, &user, &limit}, func() {
+	err := resultset.Each(ctx, db, limitsQuery, []any{&s.MaxConnections, &user, &limit}, func() {
 		s.UserLimits[statements.Printable(user)] = limit
 	})
 	if err != nil {

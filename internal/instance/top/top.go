@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
 )
 
@@ -84,7 +85,7 @@ func connect(ctx context.Context, paths layout.Paths) (*sql.DB, error) {
 	return db, nil
 }
 
-func measure(ctx context.Context, db statements.Querier, interval time.Duration) (activity.Report, error) {
+func measure(ctx context.Context, db resultset.Querier, interval time.Duration) (activity.Report, error) {
 	reader := statements.NewReader()
 	before, err := reader.Read(ctx, db)
 	if err != nil {
@@ -107,7 +108,7 @@ func measure(ctx context.Context, db statements.Querier, interval time.Duration)
 }
 
 // addSessions adds the running statements and the lock waits.
-func addSessions(ctx context.Context, db statements.Querier, report *activity.Report) error {
+func addSessions(ctx context.Context, db resultset.Querier, report *activity.Report) error {
 	waits, err := readWaits(ctx, db)
 	if err != nil {
 		return err
@@ -144,14 +145,14 @@ type wait struct {
 
 // readWaits returns one wait for each waiting thread. It prefers a blocker that does not wait itself, because ending
 // that session is what resolves a queue.
-func readWaits(ctx context.Context, db statements.Querier) (map[uint64]wait, error) {
+func readWaits(ctx context.Context, db resultset.Querier) (map[uint64]wait, error) {
 	var (
 		waiting uint64
 		w       wait
 	)
 	all := map[uint64][]wait{}
 	for _, query := range []string{rowWaitsQuery, metadataWaitsQuery} {
-		err := statements.Each(ctx, db, query, []any{&waiting, &w.blocking, &w.transaction, &w.lock}, func() { all[waiting] = append(all[waiting], w) })
+		err := resultset.Each(ctx, db, query, []any{&waiting, &w.blocking, &w.transaction, &w.lock}, func() { all[waiting] = append(all[waiting], w) })
 		if err != nil {
 			return nil, fmt.Errorf("read the lock waits: %w", err)
 		}
@@ -167,13 +168,13 @@ func readWaits(ctx context.Context, db statements.Querier) (map[uint64]wait, err
 }
 
 // correctOwners attributes each row lock to the thread of its transaction.
-func correctOwners(ctx context.Context, db statements.Querier, all map[uint64][]wait) error {
+func correctOwners(ctx context.Context, db resultset.Querier, all map[uint64][]wait) error {
 	if len(all) == 0 {
 		return nil
 	}
 	var transaction, id uint64
 	owners := map[uint64]uint64{}
-	if err := statements.Each(ctx, db, ownersQuery, []any{&transaction, &id}, func() { owners[transaction] = id }); err != nil {
+	if err := resultset.Each(ctx, db, ownersQuery, []any{&transaction, &id}, func() { owners[transaction] = id }); err != nil {
 		return fmt.Errorf("read the transactions: %w", err)
 	}
 	for _, waits := range all {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const (
@@ -70,18 +71,7 @@ func connect(ctx context.Context, db *sql.DB) (*sql.Conn, error) {
 func eachRow(ctx context.Context, conn *sql.Conn, query string, columns []any, use func()) error {
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
-	rows, err := conn.QueryContext(ctx, query)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = rows.Close() }() // rows.Err reports any failure
-	for rows.Next() {
-		if err := rows.Scan(columns...); err != nil {
-			return err
-		}
-		use()
-	}
-	return rows.Err()
+	return resultset.Each(ctx, conn, query, columns, use)
 }
 
 // errorNumber returns the number of an error that mysqld sent, or 0.

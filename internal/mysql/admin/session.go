@@ -14,6 +14,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // statementTimeout is long because a statement that waits for an acknowledgement keeps its session after the client has
@@ -78,22 +79,8 @@ func (s *Session) Executed(ctx context.Context) (set string, err error) {
 }
 
 // query returns all rows of a result that has no NULL.
-func (s *Session) query(ctx context.Context, query string, args ...any) (all [][]string, _ error) {
-	rows, err := s.conn.QueryContext(ctx, query, args...)
-	if err != nil {
-		return nil, err
-	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	columns, err := rows.Columns()
-	for err == nil && rows.Next() {
-		row, fields := make([]string, len(columns)), make([]any, len(columns))
-		for i := range row {
-			fields[i] = &row[i]
-		}
-		err = rows.Scan(fields...)
-		all = append(all, row)
-	}
-	return all, errors.Join(err, rows.Err())
+func (s *Session) query(ctx context.Context, query string, args ...any) ([][]string, error) {
+	return resultset.Strings(ctx, s.conn, query, args...)
 }
 
 // write runs a replicated statement. change is what errors say about it.

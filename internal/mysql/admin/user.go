@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
@@ -156,20 +157,11 @@ func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, er
 	} {
 		selects = append(selects, "SELECT CAST(CONCAT("+source[0]+") AS BINARY) AS name FROM information_schema."+source[1]+where)
 	}
-	rows, err := s.conn.QueryContext(ctx, strings.Join(selects, " UNION ALL ")+" ORDER BY name")
+	rows, err := s.query(ctx, strings.Join(selects, " UNION ALL ")+" ORDER BY name")
 	if err != nil {
 		return "", fmt.Errorf("list the account's stored objects: %w", err)
 	}
-	defer func() { _ = rows.Close() }() // Err reports a failure
-	var names []string
-	for err == nil && rows.Next() {
-		var name string
-		err = rows.Scan(&name)
-		names = append(names, name)
-	}
-	if err := errors.Join(err, rows.Err()); err != nil {
-		return "", fmt.Errorf("list the account's stored objects: %w", err)
-	}
+	names := slices.Concat(rows...)
 	if n := len(names); n > shown {
 		names = append(names[:shown], fmt.Sprintf("and %d more", n-shown))
 	}

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const (
@@ -71,7 +72,7 @@ func newQueries() queries {
 	return queries{known: map[Key]tracked{}, digests: map[Key]digestRow{}}
 }
 
-func (q *queries) read(ctx context.Context, db Querier, now time.Time) error {
+func (q *queries) read(ctx context.Context, db resultset.Querier, now time.Time) error {
 	mode, err := readMode(ctx, db)
 	if err != nil {
 		return err
@@ -88,7 +89,7 @@ func (q *queries) read(ctx context.Context, db Querier, now time.Time) error {
 }
 
 // readDigests reads the rows that have changed. When many have been added, it reads all to forget the removed ones.
-func (q *queries) readDigests(ctx context.Context, db Querier, mode serverMode, now time.Time) error {
+func (q *queries) readDigests(ctx context.Context, db resultset.Querier, mode serverMode, now time.Time) error {
 	full := q.readAt.IsZero() || len(q.digests) > 2*q.fullSize+MaxQueries
 	since := int64(0)
 	if !full {
@@ -101,7 +102,7 @@ func (q *queries) readDigests(ctx context.Context, db Querier, mode serverMode, 
 	)
 	seen := map[Key]digestRow{}
 	columns := append(row.columns(), &key.Schema, &key.Digest, &text, &row.firstSeen)
-	err := Each(ctx, db, digestQuery+strconv.FormatInt(since, 10), columns, func() {
+	err := resultset.Each(ctx, db, digestQuery+strconv.FormatInt(since, 10), columns, func() {
 		before := q.digests[key]
 		if before.firstSeen != row.firstSeen {
 			before = digestRow{}
@@ -134,14 +135,14 @@ func (q *queries) addDigest(key Key, text string, more Stats, mode serverMode) {
 }
 
 // readPrepared reads the open prepared statements. Those that were closed since the last read are no longer listed.
-func (q *queries) readPrepared(ctx context.Context, db Querier) error {
+func (q *queries) readPrepared(ctx context.Context, db resultset.Querier) error {
 	var (
 		id                preparedID
 		c                 counters
 		user, schema, sql string
 	)
 	seen, texts := map[preparedID]counters{}, map[string]string{}
-	err := Each(ctx, db, preparedQuery, append(c.columns(), &id.thread, &id.statement, &user, &schema, &sql), func() {
+	err := resultset.Each(ctx, db, preparedQuery, append(c.columns(), &id.thread, &id.statement, &user, &schema, &sql), func() {
 		seen[id] = c
 		more := c.since(q.prepared[id])
 		if more.Calls == 0 || !IsClient(user) {

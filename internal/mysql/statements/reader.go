@@ -4,36 +4,16 @@ package statements
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"strings"
 	"time"
-)
 
-// Querier is a *sql.DB or a *sql.Conn.
-type Querier interface {
-	QueryContext(ctx context.Context, query string, args ...any) (*sql.Rows, error)
-}
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
+)
 
 // Select begins a SELECT that mysqld aborts after two seconds. A statement that only the client abandons would keep its
 // session, and repeated attempts would use up the reserved connections.
 const Select = "SELECT /*+ MAX_EXECUTION_TIME(2000) */ "
-
-// Each runs a query and calls row after each row has been scanned into columns.
-func Each(ctx context.Context, db Querier, query string, columns []any, row func()) error {
-	rows, err := db.QueryContext(ctx, query)
-	if err != nil {
-		return err
-	}
-	defer func() { _ = rows.Close() }() // Err reports the failure
-	for rows.Next() {
-		if err := rows.Scan(columns...); err != nil {
-			return err
-		}
-		row()
-	}
-	return rows.Err()
-}
 
 // Reader accumulates the statistics of one server. It is not safe for concurrent use.
 type Reader struct {
@@ -50,7 +30,7 @@ type Reader struct {
 func NewReader() *Reader { return &Reader{queries: newQueries()} }
 
 // Read returns the current counters. After an error the Reader remains usable, and nothing is lost or counted twice.
-func (r *Reader) Read(ctx context.Context, db Querier) (Reading, error) {
+func (r *Reader) Read(ctx context.Context, db resultset.Querier) (Reading, error) {
 	now := time.Now() //nolint:forbidigo // it is compared with mysqld's timestamps
 	if err := r.totals.read(ctx, db); err != nil {
 		return Reading{}, err
@@ -72,9 +52,9 @@ type serverMode struct {
 	digestsPrepared bool
 }
 
-func readMode(ctx context.Context, db Querier) (mode serverMode, err error) {
+func readMode(ctx context.Context, db resultset.Querier) (mode serverMode, err error) {
 	var release string
-	err = Each(ctx, db, Select+"@@GLOBAL.read_only, @@version", []any{&mode.readOnly, &release}, func() {
+	err = resultset.Each(ctx, db, Select+"@@GLOBAL.read_only, @@version", []any{&mode.readOnly, &release}, func() {
 		mode.digestsPrepared = !strings.HasPrefix(release, "8.")
 	})
 	if err != nil {

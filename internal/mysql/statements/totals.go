@@ -5,6 +5,8 @@ package statements
 import (
 	"context"
 	"fmt"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const (
@@ -41,19 +43,19 @@ type totals struct {
 	behind bool
 }
 
-func (t *totals) read(ctx context.Context, db Querier) error {
+func (t *totals) read(ctx context.Context, db resultset.Querier) error {
 	s := sample{byUser: map[userEvent]counters{}}
 	var (
 		a                  userEvent
 		c                  counters
 		picoseconds, count uint64
 	)
-	err := Each(ctx, db, byUserQuery, append(c.columns(), &a.user, &a.event), func() { s.byUser[a] = c })
+	err := resultset.Each(ctx, db, byUserQuery, append(c.columns(), &a.user, &a.event), func() { s.byUser[a] = c })
 	if err != nil {
 		return fmt.Errorf("read the statement totals: %w", err)
 	}
 	// In this order, a statement that finishes meanwhile is missing from one sample instead of being counted twice.
-	err = Each(ctx, db, runningQuery, []any{&a.user, &a.event, &picoseconds}, func() {
+	err = resultset.Each(ctx, db, runningQuery, []any{&a.user, &a.event, &picoseconds}, func() {
 		if IsClient(a.user) && isWork(a.event) {
 			s.running += float64(picoseconds) * picosecond
 		}
@@ -61,7 +63,7 @@ func (t *totals) read(ctx context.Context, db Querier) error {
 	if err != nil {
 		return fmt.Errorf("read the running statements: %w", err)
 	}
-	err = Each(ctx, db, histogramQuery, []any{&picoseconds, &count}, func() {
+	err = resultset.Each(ctx, db, histogramQuery, []any{&picoseconds, &count}, func() {
 		s.latency.Counts[bucketOf(float64(picoseconds)*picosecond)] += count
 	})
 	if err != nil {

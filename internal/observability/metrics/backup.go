@@ -4,8 +4,6 @@ package metrics
 
 import (
 	"fmt"
-	"maps"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -31,10 +29,9 @@ type BackupState struct {
 // Backups holds the backup metrics. It collects from whole states, so that a scrape never sees half of an update and
 // the series of a condition's previous reason disappears.
 type Backups struct {
-	condition, success, verified, from, to, lag, store *prometheus.Desc
+	states[BackupSource, BackupState]
 
-	mu     sync.Mutex
-	states map[BackupSource]BackupState
+	condition, success, verified, from, to, lag, store *prometheus.Desc
 }
 
 // NewBackups creates the backup metrics and registers them.
@@ -52,26 +49,11 @@ func NewBackups(registry prometheus.Registerer) (*Backups, error) {
 		lag:      describe("backup_archive_lag_seconds", "Time since the binlog archive last held every committed transaction."),
 		store: describe("backup_store_failing",
 			"Exists while an error of the storage path keeps binlogs from being archived. The value is always 1.", "store", "cause"),
-		states: map[BackupSource]BackupState{},
 	}
 	if err := registry.Register(m); err != nil {
 		return nil, fmt.Errorf("register backup metrics: %w", err)
 	}
 	return m, nil
-}
-
-// Observe replaces the series of a source.
-func (m *Backups) Observe(source BackupSource, state BackupState) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.states[source] = state
-}
-
-// Forget removes the series of a source.
-func (m *Backups) Forget(source BackupSource) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.states, source)
 }
 
 // Describe implements prometheus.Collector.
@@ -83,10 +65,7 @@ func (m *Backups) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m *Backups) Collect(out chan<- prometheus.Metric) {
-	m.mu.Lock()
-	states := maps.Clone(m.states)
-	m.mu.Unlock()
-	for source, state := range states {
+	for source, state := range m.all() {
 		gauge := func(desc *prometheus.Desc, value float64, labels ...string) {
 			labels = append([]string{source.Namespace, source.Cluster, source.Schedule}, labels...)
 			out <- prometheus.MustNewConstMetric(desc, prometheus.GaugeValue, value, labels...)

@@ -4,8 +4,6 @@ package metrics
 
 import (
 	"fmt"
-	"maps"
-	"sync"
 
 	"github.com/prometheus/client_golang/prometheus"
 )
@@ -21,10 +19,9 @@ type ImportState struct {
 
 // Imports holds the metrics of imports. Like Backups, it collects from whole states.
 type Imports struct {
-	state, lag, mismatches *prometheus.Desc
+	states[Cluster, ImportState]
 
-	mu     sync.Mutex
-	states map[Cluster]ImportState
+	state, lag, mismatches *prometheus.Desc
 }
 
 // NewImports creates the metrics of imports and registers them.
@@ -37,29 +34,11 @@ func NewImports(registry prometheus.Registerer) (*Imports, error) {
 			"The step of an import and the reason of the condition Imported. The value is always 1.", "step", "reason"),
 		lag:        describe("import_lag_seconds", "How far the cluster is behind the source of its import, if that is known."),
 		mismatches: describe("import_mismatched_tables", "Number of tables that are known to differ from the source's."),
-		states:     map[Cluster]ImportState{},
 	}
 	if err := registry.Register(m); err != nil {
 		return nil, fmt.Errorf("register import metrics: %w", err)
 	}
 	return m, nil
-}
-
-// Observe replaces the series of a cluster.
-func (m *Imports) Observe(c Cluster, state ImportState) {
-	if state.LagSeconds != nil {
-		state.LagSeconds = new(*state.LagSeconds) // without a copy, a scrape would race with a change of the status
-	}
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.states[c] = state
-}
-
-// Forget removes the series of a cluster.
-func (m *Imports) Forget(c Cluster) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.states, c)
 }
 
 // Describe implements prometheus.Collector.
@@ -71,10 +50,7 @@ func (m *Imports) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m *Imports) Collect(out chan<- prometheus.Metric) {
-	m.mu.Lock()
-	states := maps.Clone(m.states)
-	m.mu.Unlock()
-	for c, s := range states {
+	for c, s := range m.all() {
 		out <- prometheus.MustNewConstMetric(m.state, prometheus.GaugeValue, 1, c.Namespace, c.Name, s.Step, s.Reason)
 		out <- prometheus.MustNewConstMetric(m.mismatches, prometheus.GaugeValue, float64(s.Mismatches), c.Namespace, c.Name)
 		if s.LagSeconds != nil {

@@ -4,8 +4,6 @@ package metrics
 
 import (
 	"fmt"
-	"maps"
-	"sync"
 	"time"
 
 	"github.com/prometheus/client_golang/prometheus"
@@ -23,10 +21,9 @@ type SiteState struct {
 
 // Sites holds the metrics of sites. Like Backups, it collects from whole states.
 type Sites struct {
-	state, term, lag, delay, missing *prometheus.Desc
+	states[Cluster, SiteState]
 
-	mu     sync.Mutex
-	states map[Cluster]SiteState
+	state, term, lag, delay, missing *prometheus.Desc
 }
 
 // NewSites creates the metrics of sites and registers them.
@@ -40,26 +37,11 @@ func NewSites(registry prometheus.Registerer) (*Sites, error) {
 		lag:     describe("site_lag_seconds", "Age of the oldest transaction that the standby lacks, if that is known. Both sites report it."),
 		delay:   describe("site_delay_seconds", "The value of spec.sites.delay, or 0."),
 		missing: describe("site_missing_transactions", "Number of transactions that the standby is known to lack."),
-		states:  map[Cluster]SiteState{},
 	}
 	if err := registry.Register(m); err != nil {
 		return nil, fmt.Errorf("register site metrics: %w", err)
 	}
 	return m, nil
-}
-
-// Observe replaces the series of a cluster.
-func (m *Sites) Observe(c Cluster, state SiteState) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	m.states[c] = state
-}
-
-// Forget removes the series of a cluster.
-func (m *Sites) Forget(c Cluster) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	delete(m.states, c)
 }
 
 // Describe implements prometheus.Collector.
@@ -71,10 +53,7 @@ func (m *Sites) Describe(out chan<- *prometheus.Desc) {
 
 // Collect implements prometheus.Collector.
 func (m *Sites) Collect(out chan<- prometheus.Metric) {
-	m.mu.Lock()
-	states := maps.Clone(m.states)
-	m.mu.Unlock()
-	for c, s := range states {
+	for c, s := range m.all() {
 		out <- prometheus.MustNewConstMetric(m.state, prometheus.GaugeValue, 1, c.Namespace, c.Name, s.Role, s.Reason)
 		for desc, value := range map[*prometheus.Desc]int64{m.term: s.Term, m.lag: s.LagSeconds, m.delay: int64(s.Delay.Seconds()), m.missing: s.Missing} {
 			if value >= 0 {
