@@ -3,34 +3,31 @@
 package innodb
 
 import (
-	"bufio"
 	"bytes"
 	"errors"
 	"fmt"
 	"io"
 	"strings"
 	"sync"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
-const (
-	// chunkSize bounds the memory for a long line.
-	chunkSize = 64 << 10
-	// lookahead is held back from an incomplete line, so that no keyword, name or SQL mode is split.
-	lookahead = 1 << 10
-	// maxListed bounds the changes that a note names.
-	maxListed = 50
-)
+// maxListed bounds the changes that a note names.
+const maxListed = 50
+
+var errNameParts = errors.New("a table name has more than two parts; write it as table or database.table")
 
 // Converter streams a script for the mysql client. It replaces only the values of ENGINE, ROW_FORMAT and the default
 // storage engines, and keeps the line numbers.
 type Converter struct {
-	input  *bufio.Reader
-	held   string
-	output bytes.Buffer
-	err    error
-	lexer  lexer
-	parser parser
-	line   int
+	script  *lexer.Script
+	output  bytes.Buffer
+	err     error
+	quoting quoting
+	parser  parser
+	// previous is the text of the last token that was not blank.
+	previous string
 
 	// mutex guards what Note reads, because a Read can outlive the command that it feeds.
 	mutex     sync.Mutex
@@ -41,22 +38,21 @@ type Converter struct {
 
 // NewConverter returns a Converter for a script whose session starts with sqlMode. An empty mode is the default.
 func NewConverter(script io.Reader, sqlMode string) *Converter {
-	c := &Converter{input: bufio.NewReaderSize(script, chunkSize), lexer: lexer{delimiter: ";"}, line: 1}
-	c.lexer.observeMode(sqlMode)
+	c := &Converter{script: lexer.NewScript(script)}
+	c.quoting.observeMode(sqlMode)
 	return c
 }
 
 // Read implements io.Reader. It does not wait for more input while it has a complete line.
 func (c *Converter) Read(p []byte) (int, error) {
-	for c.err == nil && (c.output.Len() == 0 || c.output.Len() < len(p) && c.hasLine()) {
-		chunk, err := c.input.ReadSlice('\n')
-		hold := lookahead
-		if !errors.Is(err, bufio.ErrBufferFull) {
-			c.err, hold = err, 0
-		}
-		c.held = c.convert(c.held+string(chunk), hold)
-		if err == nil {
-			c.line++
+	for c.err == nil && (c.output.Len() == 0 || c.output.Len() < len(p) && c.script.Ready()) {
+		switch t := c.script.Next(); {
+		case t.Kind == lexer.End:
+			c.err = c.script.Err()
+		case c.ignores(t):
+			c.output.WriteString(t.Text)
+		default:
+			c.output.WriteString(c.convert(t))
 		}
 	}
 	if c.output.Len() == 0 {
@@ -65,43 +61,63 @@ func (c *Converter) Read(p []byte) (int, error) {
 	return c.output.Read(p)
 }
 
-func (c *Converter) hasLine() bool {
-	buffered, _ := c.input.Peek(c.input.Buffered()) // cannot fail
-	return bytes.IndexByte(buffered, '\n') >= 0
+// ignores reports whether a token cannot affect the conversion, like most of those in a dump's rows.
+func (c *Converter) ignores(t lexer.Token) bool {
+	if c.parser.state == inRows && (t.Kind == lexer.Symbol && t.Text == "," || t.Kind == lexer.String && t.EscapedQuote == 0) {
+		return true
+	}
+	return t.IsBlank() || t.Kind == lexer.Command || c.quoting.ambiguous
 }
 
-// convert writes text to the output, except for at most hold bytes at its end, which it returns.
-func (c *Converter) convert(text string, hold int) string {
-	c.mutex.Lock()
-	defer c.mutex.Unlock()
-	for len(text) > hold && !c.lexer.ambiguous {
-		t := c.lexer.next(text)
-		text = text[len(t.text):]
-		if c.parser.isSet() {
-			c.lexer.observeSetting(c.parser.subject, t)
-		}
-		if value := c.parser.next(t); value != "" {
-			c.record(t.value(), value)
-			t.text = strings.Replace(t.text, t.value(), value, 1)
-		}
-		c.output.WriteString(t.text)
+// convert returns the text that replaces a token.
+func (c *Converter) convert(t lexer.Token) string {
+	c.quoting.observeToken(t)
+	if c.parser.isSet() {
+		c.quoting.observeSetting(c.parser.subject, t.Unquoted())
 	}
-	if !c.lexer.ambiguous {
-		return text
+	if c.endsStatement(t) {
+		c.parser = parser{}
+	} else if value := c.parser.next(t); value != "" {
+		c.record(t.Unquoted(), value)
+		t.Text = strings.Replace(t.Text, t.Unquoted(), value, 1)
 	}
-	if c.stoppedAt == 0 {
-		c.stoppedAt = c.line
+	if c.parser.dots > 1 {
+		c.err = errNameParts // the output ends with this dot, so a client cannot run the truncated statement
 	}
-	c.output.WriteString(text)
-	return ""
+	if c.quoting.ambiguous {
+		c.mutex.Lock()
+		c.stoppedAt = c.script.Line()
+		c.mutex.Unlock()
+	}
+	return t.Text
+}
+
+// endsStatement follows the client's commands, and reports whether a token ends a statement, also inside a routine.
+func (c *Converter) endsStatement(t lexer.Token) bool {
+	if c.parser.state == atCharset || c.previous == `\C` {
+		c.quoting.observeCharacterSet(t.Unquoted())
+	}
+	c.previous = t.Text
+	switch {
+	case t.Partial:
+		return false
+	case t.Text == `\d`:
+		c.quoting.ambiguous = true
+	case t.Text == `\g`, t.Text == `\G`, c.parser.state == atCharset:
+		c.script.EndStatement()
+		return true
+	}
+	return t.Kind == lexer.Delimiter || t.Text == ";"
 }
 
 func (c *Converter) record(from, to string) {
+	c.mutex.Lock()
+	defer c.mutex.Unlock()
 	if len(c.listed) == maxListed {
 		c.unlisted++
 		return
 	}
-	c.listed = append(c.listed, fmt.Sprintf("  line %d: %q from %s to %s", c.line, c.parser.subject, from, to))
+	c.listed = append(c.listed, fmt.Sprintf("  line %d: %q from %s to %s", c.script.Line(), c.parser.subject, from, to))
 }
 
 // Note describes what was converted in the part of the script that has been read, or returns "" if there is nothing to

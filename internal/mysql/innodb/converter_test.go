@@ -11,6 +11,9 @@ import (
 	"testing/iotest"
 )
 
+// The sizes in which the lexer reads a long line.
+const chunkSize, lookahead = 64 << 10, 1 << 10
+
 // check converts a script in which <a|b> marks text that must change from a to b, and returns the note.
 func check(t *testing.T, mode, script string) string {
 	t.Helper()
@@ -38,6 +41,7 @@ func TestConverterReplacesEngines(t *testing.T) {
 			"(PARTITION p VALUES LESS THAN (1) ENGINE = <MyISAM|InnoDB> (SUBPARTITION s ENGINE = <MyISAM|InnoDB>))",
 		"\uFEFFSET @@default_storage_engine = '<MyISAM|InnoDB>', @@session.default_tmp_storage_engine := <MEMORY|InnoDB>",
 		"DELIMITER $$\nCREATE PROCEDURE p() BEGIN " + converted + " END$$\nALTER TABLE t ENGINE=<CSV|InnoDB>$$\ndelimiter ;\n" + converted,
+		"charset latin1\nDELIMITER //\nDO 1//CREATE TABLE a.b (a INT)//CREATE TABLE a.c (a INT) ENGINE=<CSV|InnoDB>",
 		"--it's\n# it's\n/* it's\n*/ SELECT 1--1, 2*/* it's */3, `\\`; -- it's\n" + converted,
 		`SET sql_mode=ANSI, foreign_key_checks=1; INSERT INTO t VALUES ('gbk', 'NO_BACKSLASH_ESCAPES\'');` + converted,
 		`SET sql_mode=NO_BACKSLASH_ESCAPES; SELECT 'a\b''';` + converted,
@@ -105,6 +109,14 @@ func TestConverterStreamsLongLineAndReportsReadError(t *testing.T) {
 	}
 }
 
+func TestConverterRefusesNameOfManyPartsWithoutReadingIt(t *testing.T) {
+	input := strings.NewReader("CREATE TABLE " + strings.Repeat("a.", 8_000_000) + "a (a INT)")
+	got, err := io.ReadAll(NewConverter(input, ""))
+	if read := int(input.Size()) - input.Len(); string(got) != "CREATE TABLE a.a." || !errors.Is(err, errNameParts) || read > chunkSize {
+		t.Errorf("got %.80q and %v after %d bytes", got, err, read)
+	}
+}
+
 func TestConverterLimitsNote(t *testing.T) {
 	note := check(t, "", strings.Repeat(converted+"\n", maxListed+2))
 	if !strings.HasSuffix(note, "line 50: \"t\" from MyISAM to InnoDB\n  and 2 more") {
@@ -117,8 +129,8 @@ func FuzzConverterKeepsLiteral(f *testing.F) {
 	f.Fuzz(func(t *testing.T, data string) {
 		literal := strings.NewReplacer(`\`, `\\`, "'", `\'`, "<", "").Replace(data)
 		check(t, "", "DO '"+literal+"';"+converted)
-		got, _ := io.ReadAll(NewConverter(strings.NewReader(data), ""))
-		if strings.Count(string(got), "\n") != strings.Count(data, "\n") {
+		got, err := io.ReadAll(NewConverter(strings.NewReader(data), ""))
+		if !errors.Is(err, errNameParts) && strings.Count(string(got), "\n") != strings.Count(data, "\n") {
 			t.Errorf("%q has other lines than %q", got, data)
 		}
 	})

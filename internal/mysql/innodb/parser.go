@@ -2,7 +2,9 @@
 
 package innodb
 
-import "strings"
+import (
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
+)
 
 // state is the parser's position in a statement.
 type state int
@@ -15,6 +17,7 @@ const (
 	inTable          // after that name
 	atVariable       // before the name of a variable in SET
 	inValue          // after that name
+	atCharset        // before the argument of the client's charset command
 )
 
 // parser finds the tokens that select a storage engine or a row format.
@@ -23,22 +26,20 @@ type parser struct {
 	// subject is the name of the table or variable.
 	subject string
 	// last and beforeLast are the preceding tokens, without assignment operators and TEMPORARY.
-	last, beforeLast token
+	last, beforeLast lexer.Token
 	// depth counts open parentheses. Table options are at optionDepth, which is greater in a list of partitions.
 	depth, optionDepth int
 	// position counts the tokens since the subject.
 	position int
+	// dots counts the dots in the name of the table.
+	dots int
 }
 
 func (p *parser) isSet() bool { return p.state == atVariable || p.state == inValue }
 
 // next returns the value that replaces the token's, or "".
-func (p *parser) next(t token) string {
-	if t.kind == end {
-		*p = parser{}
-		return ""
-	}
-	if p.state == inRows || t.kind == blank || t.is("=", ":") || p.last.is("CREATE") && t.is("TEMPORARY") {
+func (p *parser) next(t lexer.Token) string {
+	if p.state == inRows || t.Is("=", ":") || p.last.Is("CREATE") && t.Is("TEMPORARY") {
 		return ""
 	}
 	p.position++
@@ -48,29 +49,29 @@ func (p *parser) next(t token) string {
 	return value
 }
 
-func (p *parser) nest(t token) {
+func (p *parser) nest(t lexer.Token) {
 	switch {
-	case t.is("("):
+	case t.Is("("):
 		p.depth++
-	case t.is(")"):
+	case t.Is(")"):
 		p.depth--
 		p.optionDepth = min(p.optionDepth, p.depth)
-	case p.last.is("(") && (t.is("PARTITION") || t.is("SUBPARTITION") && p.optionDepth > 0):
+	case p.last.Is("(") && (t.Is("PARTITION") || t.Is("SUBPARTITION") && p.optionDepth > 0):
 		p.optionDepth = p.depth
 	}
 }
 
-func (p *parser) advance(t token) string {
+func (p *parser) advance(t lexer.Token) string {
 	switch p.state {
 	case atStart:
 		p.state = stateAfter(t)
-	case inRows, inOther:
-		if t.is("TABLE") && p.last.is("CREATE", "ALTER") {
-			p.state = atTable
+	case inRows, inOther, atCharset:
+		if t.Is("TABLE") && p.last.Is("CREATE", "ALTER") {
+			p.state, p.subject, p.dots = atTable, "", 0
 		}
 	case atTable:
-		if !t.is("IF", "NOT", "EXISTS") {
-			p.state, p.subject, p.position = inTable, p.subject+t.value(), 0
+		if !t.Is("IF", "NOT", "EXISTS") {
+			p.state, p.subject, p.position = inTable, p.subject+t.Unquoted(), 0
 		}
 	case inTable:
 		return p.tableOption(t)
@@ -80,40 +81,40 @@ func (p *parser) advance(t token) string {
 	return ""
 }
 
-func stateAfter(first token) state {
+func stateAfter(first lexer.Token) state {
 	switch {
-	case first.is("INSERT", "REPLACE"):
+	case first.Is("INSERT", "REPLACE"):
 		return inRows
-	case first.is("SET", "PREPARE"): // a prepared statement can set the SQL mode
+	case first.Is("SET", "PREPARE"): // a prepared statement can set the SQL mode
 		return atVariable
+	case first.Is("CHARSET"):
+		return atCharset
 	}
 	return inOther
 }
 
-func (p *parser) tableOption(t token) string {
+func (p *parser) tableOption(t lexer.Token) string {
 	switch {
 	case p.position == 1:
-		if t.is(".") {
-			p.state, p.subject = atTable, p.subject+"."
+		if t.Is(".") {
+			p.state, p.subject, p.dots = atTable, p.subject+".", p.dots+1
 		}
-	case t.is("SELECT", "TABLE", "ORDER") && !p.last.is("."):
+	case t.Is("SELECT", "TABLE", "ORDER") && !p.last.Is("."):
 		p.state = inOther // in a query, engine = 'MyISAM' is a comparison
-	case p.depth != p.optionDepth, p.beforeLast.is("CHANGE", "COLUMN"): // a column named engine
-	case p.last.is("ENGINE"):
+	case p.depth != p.optionDepth, p.beforeLast.Is("CHANGE", "COLUMN"): // a column named engine
+	case p.last.Is("ENGINE"):
 		return engineFor(t)
-	case p.last.is("ROW_FORMAT") && t.is("FIXED"):
+	case p.last.Is("ROW_FORMAT") && t.Is("FIXED"):
 		return "DYNAMIC" // InnoDB rejects FIXED
 	}
 	return ""
 }
 
-func (p *parser) assignment(t token) string {
+func (p *parser) assignment(t lexer.Token) string {
 	switch {
 	case p.state == atVariable:
-		if !t.is("SESSION", "LOCAL", "@@SESSION", "@@LOCAL", ".") {
-			p.state, p.subject, p.position = inValue, strings.TrimPrefix(t.value(), "@@"), 0
-		}
-	case p.depth == 0 && t.is(","):
+		p.variable(t)
+	case p.depth == 0 && t.Is(","):
 		p.state = atVariable
 	case p.position == 1 && oneOf(p.subject, "default_storage_engine", "default_tmp_storage_engine"):
 		return engineFor(t)
@@ -121,10 +122,20 @@ func (p *parser) assignment(t token) string {
 	return ""
 }
 
+func (p *parser) variable(t lexer.Token) {
+	switch {
+	case t.Is("@"):
+	case p.last.Is("@") && !p.beforeLast.Is("@"):
+		p.state, p.subject = inValue, "@"+t.Unquoted()
+	case !t.Is("SESSION", "LOCAL", "."):
+		p.state, p.subject, p.position = inValue, t.Unquoted(), 0
+	}
+}
+
 // engineFor replaces the engines that store their own rows. As InnoDB, a MERGE, FEDERATED or BLACKHOLE table would
 // return other rows than before.
-func engineFor(t token) string {
-	if oneOf(t.value(), "MyISAM", "MEMORY", "HEAP", "ARCHIVE", "CSV") {
+func engineFor(t lexer.Token) string {
+	if oneOf(t.Unquoted(), "MyISAM", "MEMORY", "HEAP", "ARCHIVE", "CSV") {
 		return "InnoDB"
 	}
 	return ""

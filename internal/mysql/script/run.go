@@ -17,6 +17,7 @@ import (
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 	"github.com/keelson-dev/mysql-operator/internal/support/textfile"
 )
 
@@ -61,7 +62,7 @@ func (r Runner) Run(ctx context.Context, files []File) error {
 	}
 	for _, file := range files {
 		r.confidential = r.confidential || file.Confidential
-		text, err := file.open()
+		text, err := file.open(ctx)
 		if err != nil {
 			return fmt.Errorf("%s: %w", file.Name, err)
 		}
@@ -73,14 +74,27 @@ func (r Runner) Run(ctx context.Context, files []File) error {
 	return nil
 }
 
-func (f File) open() (text io.Reader, err error) {
+func (f File) open(ctx context.Context) (text io.Reader, err error) {
 	text = bytes.NewReader(f.Content)
 	if strings.HasSuffix(f.Name, ".gz") {
 		if text, err = gzip.NewReader(text); err != nil {
 			return nil, fmt.Errorf("decompress: %w", err)
 		}
 	}
-	return textfile.NewReader(text), nil
+	return textfile.NewReader(cancelable{text, func() error { return context.Cause(ctx) }}), nil
+}
+
+// cancelable fails once it is canceled. A small compressed file can have a gigabyte of comments and no statement.
+type cancelable struct {
+	input io.Reader
+	cause func() error
+}
+
+func (c cancelable) Read(p []byte) (int, error) {
+	if err := c.cause(); err != nil {
+		return 0, err
+	}
+	return c.input.Read(p)
 }
 
 // runSession holds one connection, because a pool would repeat a statement on a new one. It ends with COMMIT; with
@@ -96,9 +110,11 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 	statements.onLong = func() error { return long.take(ctx) }
 	for readMode := true; ; long.release() {
 		if readMode {
-			if err := conn.QueryRowContext(ctx, readSQLMode).Scan(&statements.sqlMode); err != nil {
+			var mode string
+			if err := conn.QueryRowContext(ctx, readSQLMode).Scan(&mode); err != nil {
 				return r.explain(ctx, err)
 			}
+			statements.script.SetMode(lexer.ParseMode(mode))
 		}
 		statement, err := statements.next()
 		if errors.Is(err, io.EOF) {

@@ -5,6 +5,7 @@ package script
 import (
 	"bytes"
 	"compress/gzip"
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -48,6 +49,23 @@ func TestScannerSplitsLikeTheClient(t *testing.T) {
 		if got.String() != want {
 			t.Errorf("%.80q: got %.80q, want %q", text, got.String(), want)
 		}
+	}
+}
+
+func TestScannerStopsBetweenStatementsWhenCanceled(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	text, err := File{Content: []byte("DO 1;" + strings.Repeat("#\n", 1<<20) + "DO 2;")}.open(ctx)
+	if err != nil {
+		t.Fatal(err)
+	}
+	s := newScanner(text)
+	if _, err := s.next(); err != nil {
+		t.Fatal(err)
+	}
+	cancel()
+	if statement, err := s.next(); !errors.Is(err, context.Canceled) {
+		t.Errorf("got %q, %v", statement, err)
 	}
 }
 
@@ -119,6 +137,10 @@ func TestRunner(t *testing.T) {
 		cut := compress(t, []byte("DELETE FROM n"))
 		expect(t, run(t, "u", "b", File{Name: "f.sql.gz", Content: cut[:len(cut)-4]}), "f.sql.gz, line 1: unexpected EOF")
 		expect(t, server.Query(t, "SELECT SUM(id) FROM b.n"), "7")
+	})
+	t.Run("refuses a name of millions of parts", func(t *testing.T) {
+		content := compress(t, []byte("DO 1;\nCREATE TABLE "+strings.Repeat("a.", 8_000_000)+"a (a INT)"))
+		expect(t, run(t, "u", "b", File{Name: "f.sql.gz", Content: content}), "f.sql.gz, line 2: a table name has more than two parts")
 	})
 	t.Run("withholds messages after a confidential file", func(t *testing.T) {
 		expect(t, run(t, "u", "b", File{Confidential: true}, file("hunter2")), "f.sql, line 1: MySQL error 1064; the message is withheld")
