@@ -7,6 +7,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history/listing"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 const (
@@ -95,7 +96,7 @@ func triggerAndTable(t *tokens) []listing.Object {
 func describeAlterTable(t *tokens) (string, []listing.Object) {
 	objects := t.object()
 	var loss string
-	for t.kind != tokenEnd {
+	for t.current.Kind != lexer.End {
 		switch verb := t.find(wordDrop, wordTruncate, wordRename, "WITH"); verb {
 		case wordDrop, wordTruncate:
 			loss = cmp.Or(loss, describeLoss(verb, t))

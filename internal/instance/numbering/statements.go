@@ -3,11 +3,10 @@
 package numbering
 
 import (
-	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // table is a table that awaits its check.
@@ -20,50 +19,52 @@ type table struct {
 	SameKeys bool `json:"sameKeys,omitempty"`
 }
 
-// token matches a comment, the start of an executable comment, a string, a quoted name, a word or one character.
-var token = regexp.MustCompile(`(?s)/\*!\d*|/\*.*?\*/|(?:--\s|#)[^\n]*|'(?:[^'\\]|\\.)*'|"(?:[^"]|"")*"|` +
-	"`(?:[^`]|``)*`" + `|[\w$\x{80}-\x{10FFFF}]+|\S`)
-
-// tokens splits a statement and drops its comments. Quoted tokens keep their quotes, so they never equal a keyword.
-func tokens(text string) []string {
-	return slices.DeleteFunc(token.FindAllString(text, -1), func(t string) bool {
-		return strings.HasPrefix(t, "/*") || strings.HasPrefix(t, "--") || t[0] == '#'
-	})
+func tokens(s binlog.Statement) (words []lexer.Token) {
+	l := lexer.New(s.Text, s.Mode)
+	for t := l.NextSQL(); t.Kind != lexer.End; t = l.NextSQL() {
+		words = append(words, t)
+	}
+	return words
 }
 
-func is(words []string, at int, keywords ...string) bool {
-	return at < len(words) && slices.ContainsFunc(keywords, func(k string) bool { return strings.EqualFold(k, words[at]) })
+func is(words []lexer.Token, at int, keywords ...string) bool {
+	return at < len(words) && words[at].Is(keywords...)
 }
 
 // note returns the tables that await a check after a statement. It prefers a needless check to a missed one.
 func note(pending []table, s binlog.Statement) []table {
-	words := tokens(s.Text)
+	words := tokens(s)
 	if !is(words, 0, "ALTER", "RENAME") || !is(words, 1, "TABLE", "TABLES") {
 		return pending
 	}
+	var all []table
+	known, byName := map[table]bool{}, map[string][]table{} // without them, many renames would take quadratic time
+	key := func(t table) string { return strings.ToLower(t.quoted()) }
 	add := func(t table) {
-		if t.Name != "" && !slices.Contains(pending, t) {
-			pending = append(pending, t)
+		if t.Name != "" && !known[t] {
+			all, known[t] = append(all, t), true
+			byName[key(t)] = append(byName[key(t)], t)
 		}
+	}
+	for _, t := range pending {
+		add(t)
 	}
 	if is(words, 0, "ALTER") && numbersRows(words) {
-		add(tableAt(words, 2, table{GTID: s.GTID, Schema: s.Schema, SameKeys: keepsKeys(words)}))
+		add(tableAt(words, 2, table{GTID: s.GTID, Schema: s.Database, SameKeys: keepsKeys(words)}))
 	}
 	// A table that is renamed before its check is checked under its new name.
-	for _, r := range renames(words, s.Schema) {
-		for _, t := range pending {
-			if strings.EqualFold(t.Schema, r.from.Schema) && strings.EqualFold(t.Name, r.from.Name) {
-				add(table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name, SameKeys: t.SameKeys})
-			}
+	for _, r := range renames(words, s.Database) {
+		for _, t := range byName[key(r.from)] {
+			add(table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name, SameKeys: t.SameKeys})
 		}
 	}
-	return pending
+	return all
 }
 
 // numbersRows reports whether AUTO_INCREMENT occurs as a column attribute, and not only as the table option.
-func numbersRows(words []string) bool {
+func numbersRows(words []lexer.Token) bool {
 	for i := range words {
-		hasValue := i+1 < len(words) && strings.Trim(words[i+1], "=0123456789") == ""
+		hasValue := i+1 < len(words) && strings.Trim(words[i+1].Text, "=0123456789") == ""
 		if is(words, i, "SERIAL") || is(words, i, "AUTO_INCREMENT") && !hasValue {
 			return true
 		}
@@ -71,7 +72,7 @@ func numbersRows(words []string) bool {
 	return false
 }
 
-func keepsKeys(words []string) bool {
+func keepsKeys(words []lexer.Token) bool {
 	for i := range words {
 		if is(words, i, "ADD", "KEY", "UNIQUE", "SERIAL") {
 			return false
@@ -82,7 +83,7 @@ func keepsKeys(words []string) bool {
 
 type rename struct{ from, to table }
 
-func renames(words []string, schema string) []rename {
+func renames(words []lexer.Token, schema string) []rename {
 	var out []rename
 	in := table{Schema: schema}
 	from := tableAt(words, 2, in)
@@ -100,19 +101,12 @@ func renames(words []string, schema string) []rename {
 }
 
 // tableAt returns t with the name, and the schema if there is one, that begins at a token.
-func tableAt(words []string, at int, t table) table {
+func tableAt(words []lexer.Token, at int, t table) table {
 	if is(words, at+1, ".") {
-		t.Schema, at = unquote(words[at]), at+2
+		t.Schema, at = words[at].Unquoted(), at+2
 	}
 	if at < len(words) {
-		t.Name = unquote(words[at])
+		t.Name = words[at].Unquoted()
 	}
 	return t
-}
-
-func unquote(name string) string {
-	if quote := name[:1]; len(name) > 1 && (quote == "`" || quote == `"`) {
-		return strings.ReplaceAll(name[1:len(name)-1], quote+quote, quote)
-	}
-	return name
 }

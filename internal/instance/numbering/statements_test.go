@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 func TestNoteFindsTablesWhoseRowsWereNumbered(t *testing.T) {
@@ -27,7 +28,7 @@ func TestNoteFindsTablesWhoseRowsWereNumbered(t *testing.T) {
 	} {
 		var pending []table
 		for text := range strings.SplitSeq(statements, ";") {
-			pending = note(pending, binlog.Statement{GTID: "u:1", Schema: "app", Text: text})
+			pending = note(pending, binlog.Statement{GTID: "u:1", Query: binlog.Query{Database: "app", Text: text}})
 		}
 		var got []string
 		for _, p := range pending {
@@ -45,8 +46,20 @@ func TestNoteRecordsWhetherTheKeysAreUnchanged(t *testing.T) {
 		"ALTER TABLE t MODIFY id INT AUTO_INCREMENT PRIMARY KEY":            false,
 		"ALTER TABLE t ADD id SERIAL":                                       false,
 	} {
-		if got := note(nil, binlog.Statement{Text: text}); len(got) != 1 || got[0].SameKeys != want {
+		if got := note(nil, binlog.Statement{Query: binlog.Query{Text: text}}); len(got) != 1 || got[0].SameKeys != want {
 			t.Errorf("after %q, pending are %+v, want SameKeys %v", text, got, want)
+		}
+	}
+}
+
+func TestNoteReadsQuotesInTheModeOfTheStatement(t *testing.T) {
+	for text, mode := range map[string]lexer.Mode{
+		`ALTER TABLE t ADD a INT COMMENT "5\" disk", ADD id SERIAL COMMENT "key"`: {},
+		`ALTER TABLE t ADD a INT COMMENT 'C:\', ADD id SERIAL COMMENT 'key'`:      {NoBackslashEscapes: true},
+		`ALTER TABLE "t" ADD "a\" INT, ADD id SERIAL, ADD "b" INT`:                {ANSIQuotes: true},
+	} {
+		if got := note(nil, binlog.Statement{Query: binlog.Query{Text: text, Mode: mode}}); len(got) != 1 || got[0].Name != "t" {
+			t.Errorf("after %q, pending are %+v", text, got)
 		}
 	}
 }

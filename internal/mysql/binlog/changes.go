@@ -11,6 +11,8 @@ import (
 	"math"
 
 	"github.com/klauspost/compress/zstd"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 const (
@@ -35,8 +37,8 @@ type Query struct {
 	Database string
 	// Text is in the client's character set. A long statement is truncated.
 	Text string
-	// ANSIQuotes and NoBackslashEscapes are the SQL modes that decide where a quoted text ends.
-	ANSIQuotes, NoBackslashEscapes bool
+	// Mode is the session's.
+	Mode lexer.Mode
 }
 
 // Rows is a row event without its values.
@@ -195,7 +197,7 @@ func decodeStatement(data []byte) (Query, error) {
 	}
 	if code == statusMode {
 		mode := status.uint64()
-		statement.ANSIQuotes, statement.NoBackslashEscapes = mode&ansiQuotes != 0, mode&noBackslashEscapes != 0
+		statement.Mode = lexer.Mode{ANSIQuotes: mode&ansiQuotes != 0, NoBackslashEscapes: mode&noBackslashEscapes != 0}
 	}
 	return statement, nil
 }

@@ -8,9 +8,9 @@ import (
 	"math"
 	"math/bits"
 	"strings"
-	"unicode"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // id is one GTID.
@@ -239,22 +239,18 @@ const (
 // firstWord splits a statement after its first word. It skips leading comments, which some tools add, but not
 // executable comments (/*!).
 func firstWord(statement string) (word, rest string) {
-	statement = strings.TrimSpace(statement)
-	for strings.HasPrefix(statement, "/*") && !strings.HasPrefix(statement, "/*!") {
-		_, after, _ := strings.Cut(statement[len("/*"):], "*/")
-		statement = strings.TrimSpace(after)
+	l := lexer.New(statement, lexer.Mode{}) // no mode affects a leading keyword
+	t := l.Next()
+	for t.Kind == lexer.Space || t.Kind == lexer.Comment {
+		t = l.Next()
 	}
-	end := strings.IndexFunc(statement, unicode.IsSpace)
-	if end < 0 {
-		return statement, ""
-	}
-	return statement[:end], strings.TrimSpace(statement[end:])
+	return t.Text, strings.TrimSpace(l.Rest())
 }
 
 // class classifies a statement by its first word.
 func class(statement string) statementClass {
 	word, rest := firstWord(statement)
-	switch strings.ToUpper(strings.TrimSuffix(word, ";")) {
+	switch strings.ToUpper(word) {
 	case "BEGIN":
 		return classBegin
 	case "XA":

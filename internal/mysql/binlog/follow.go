@@ -8,13 +8,10 @@ import (
 	"os"
 )
 
-// Statement is a query event.
+// Statement is a query event with the GTID of its transaction.
 type Statement struct {
+	Query
 	GTID string
-	// Schema is the session's default database.
-	Schema string
-	// Text is truncated at about 1 MiB.
-	Text string
 }
 
 // Follower reads the statements of one binlog file while the server writes it. The zero value starts at the beginning.
@@ -80,13 +77,11 @@ func (f *Follower) decode(kind eventType, data []byte, visit func(Statement)) er
 		f.gtid = GTID{UUID: i.uuid, Tag: i.tag, Number: i.number}
 		return err
 	case eventQuery:
-		text, _, err := decodeQuery(data)
-		if err != nil || text == "BEGIN" {
+		query, err := decodeStatement(data)
+		if err != nil || query.Text == "BEGIN" {
 			return err
 		}
-		// The schema and a zero byte precede the statement; see decodeQuery.
-		end := len(data) - len(text) - 1
-		visit(Statement{GTID: f.gtid.String(), Schema: string(data[end-int(data[8]) : end]), Text: text})
+		visit(Statement{Query: query, GTID: f.gtid.String()})
 	}
 	return nil
 }
