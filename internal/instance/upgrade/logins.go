@@ -6,13 +6,13 @@ import (
 	"context"
 	"database/sql"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // accountsQuery reads each grant table once. A subquery for each account would take quadratic time.
@@ -65,8 +65,19 @@ const (
 	erUnknownRoutine  = 1305
 )
 
-// statement matches SQL text up to a semicolon that is in no string, name or comment.
-var statement = regexp.MustCompile(`(?s)(?:'(?:[^'\\]|\\.)*'|"(?:[^"\\]|\\.)*"|` + "`[^`]*`" + `|/\*.*?\*/|(?:#|--\s).*|[^;])+`)
+// splitStatements splits a text after each semicolon that is in no string, name or comment. It omits empty statements.
+func splitStatements(text string, mode lexer.Mode) (statements []string) {
+	for l := lexer.New(text, mode); text != ""; text = l.Rest() {
+		empty := true
+		for t := l.NextSQL(); t.Kind != lexer.End && !t.Is(";"); t = l.NextSQL() {
+			empty = false
+		}
+		if !empty {
+			statements = append(statements, strings.TrimSuffix(text, l.Rest()))
+		}
+	}
+	return statements
+}
 
 // prepareAll prepares statements without executing them, and returns the first error that each client would get too.
 func prepareAll(ctx context.Context, conn *sql.Conn, statements string) (refusal string, err error) {
@@ -74,11 +85,15 @@ func prepareAll(ctx context.Context, conn *sql.Conn, statements string) (refusal
 	if !strings.Contains(strings.ToUpper(statements), "CREATE") { // otherwise a statement may use what an earlier one creates
 		certain = append(certain, erUnknownDatabase, erUnknownColumn, erUnknownTable, erUnknownRoutine)
 	}
-	// A read-only session cannot even prepare a write.
-	if _, err := conn.ExecContext(ctx, `SET SESSION transaction_read_only = 0`); err != nil {
+	// A read-only session cannot even prepare a write. Clients run init_connect in the global mode.
+	if _, err := conn.ExecContext(ctx, `SET SESSION transaction_read_only = 0, sql_mode = @@GLOBAL.sql_mode`); err != nil {
 		return "", err
 	}
-	for _, text := range statement.FindAllString(statements, -1) {
+	var mode string
+	if err := conn.QueryRowContext(ctx, `SELECT @@SESSION.sql_mode`).Scan(&mode); err != nil {
+		return "", err
+	}
+	for _, text := range splitStatements(statements, lexer.ParseMode(mode)) {
 		prepared, err := conn.PrepareContext(ctx, text)
 		switch {
 		case err == nil:

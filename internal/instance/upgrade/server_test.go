@@ -144,8 +144,11 @@ func accountsAreDescribed(t *testing.T, server *mysqld.Server) {
 
 func initConnectIsPrepared(t *testing.T, server *mysqld.Server) {
 	t.Helper()
-	execAll(t, server, `CREATE DATABASE audit`, `CREATE TABLE audit.log (c TEXT)`)
+	execAll(t, server, `CREATE DATABASE audit`, `CREATE TABLE audit.log (c TEXT)`, `SET GLOBAL sql_mode = 'ANSI_QUOTES'`)
+	defer execAll(t, server, `SET GLOBAL sql_mode = DEFAULT`)
 	for text, want := range map[string]string{
+		`SELECT c AS "\" FROM "audit".log; DO 1`:                                "",
+		"DO 1 -- it's\n; DO 2; # end":                                           "",
 		`SET NAMES utf8mb4; INSERT INTO audit.log VALUES ('a;''b'); `:           "",
 		`USE audit; INSERT INTO log VALUES (1) /* ; */`:                         "",
 		`CREATE TEMPORARY TABLE audit.t (c INT); INSERT INTO audit.t SET c = 1`: "",
