@@ -3,18 +3,31 @@
 package index
 
 import (
-	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
-// quoted has double quotes with ANSI_QUOTES.
-const quoted = "(?:`(?:[^`]|``)+`|" + `"(?:[^"]|"")+")`
+// newLexer reads the optimizer's output, in which double quotes enclose only names, and backslashes escape in every mode.
+func newLexer(text string) *lexer.Lexer { return lexer.New(text, lexer.Mode{ANSIQuotes: true}) }
 
-var (
-	namePart = regexp.MustCompile(quoted)
-	token    = regexp.MustCompile(`(?s)'(?:\\.|[^'\\])*'|` + quoted + `(?:\.` + quoted + `)*|(?:order|group) by|[<=>]+|\w+|\S`)
-)
+// terms splits a query. A qualified name, a comparison operator, "order by" and "group by" are one term each.
+func terms(query string) (out []string) {
+	var last lexer.Token
+	l, start := newLexer(query), 0
+	for t := l.NextSQL(); t.Kind != lexer.End; last, t = t, l.NextSQL() {
+		end := len(query) - len(l.Rest())
+		inOperator := t.Is("<", "=", ">") && last.Is("<", "=", ">") && query[end-2] != ' '
+		inName := last.Kind == lexer.QuotedName && t.Is(".") || last.Is(".") && t.Kind == lexer.QuotedName
+		if inOperator || inName || last.Is("order", "group") {
+			out[len(out)-1] = query[start:end]
+		} else {
+			out, start = append(out, t.Text), end-len(t.Text)
+		}
+	}
+	return out
+}
 
 // Access is how a query uses one table. A table with two aliases has two.
 type Access struct {
@@ -24,11 +37,10 @@ type Access struct {
 
 // ParseName returns the parts of a quoted name, or nil for other text.
 func ParseName(text string) (parts []string) {
-	if !strings.HasPrefix(text, "`") && !strings.HasPrefix(text, `"`) {
-		return nil
-	}
-	for _, part := range namePart.FindAllString(text, -1) {
-		parts = append(parts, strings.ReplaceAll(part[1:len(part)-1], part[:1]+part[:1], part[:1]))
+	l := newLexer(text)
+	for t := l.Next(); t.Kind == lexer.QuotedName; t = l.Next() {
+		parts = append(parts, t.Unquoted())
+		l.Next() // the dot
 	}
 	return parts
 }
@@ -37,7 +49,7 @@ func ParseName(text string) (parts []string) {
 // is a guess, and may name tables and columns that do not exist. Only a measurement turns it into advice.
 func Accesses(rewritten string) (accesses []*Access) {
 	const margin = 2
-	tokens := slices.Concat(make([]string, margin), token.FindAllString(rewritten, -1), make([]string, margin))
+	tokens := slices.Concat(make([]string, margin), terms(rewritten), make([]string, margin))
 	aliases := map[string]*Access{}
 	for i, text := range tokens {
 		if name := ParseName(text); len(name) == 2 {

@@ -9,6 +9,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/activity"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // MaxText is the maximum length of a query's text in bytes.
@@ -21,11 +22,9 @@ const (
 
 var (
 	// number also matches a name that begins with a digit, which hides more than necessary.
-	number      = regexp.MustCompile(`^\.?\d([eE][-+]\d|[\w.])*`)
-	word        = regexp.MustCompile(`^[\w$\x{80}-\x{10FFFF}]+`)
-	dollarQuote = regexp.MustCompile(`^\$[\w\x{80}-\x{10FFFF}]*\$`)
-	valueList   = regexp.MustCompile(`\( ?\?( ?, ?\?)+ ?\)`)
-	rowList     = regexp.MustCompile(`\(\.\.\.\)( ?, ?\(\.\.\.\))+`)
+	number    = regexp.MustCompile(`^\.?\d([eE][-+]\d|[\w.])*`)
+	valueList = regexp.MustCompile(`\( ?\?( ?, ?\?)+ ?\)`)
+	rowList   = regexp.MustCompile(`\(\.\.\.\)( ?, ?\(\.\.\.\))+`)
 )
 
 // Normalize replaces the literals of a statement with "?" and removes its comments. The result is fit for Query.Text.
@@ -46,65 +45,44 @@ func Normalize(sql string) string {
 
 // nextToken returns what replaces the first token, and the length of that token.
 func nextToken(sql string) (replacement string, length int) {
-	switch {
-	case sql[0] == '\'' || sql[0] == '"':
-		return stringLiteral(sql)
-	case sql[0] == '`':
-		return quotedName(sql)
-	case strings.HasPrefix(sql, "/*"):
-		return blockComment(sql)
-	case isLineComment(sql):
-		line, _, _ := strings.Cut(sql, "\n")
-		return " ", len(line)
-	case dollarQuote.MatchString(sql):
-		return cutOff(sql)
-	}
 	if literal := number.FindString(sql); literal != "" {
 		return placeholder, len(literal)
 	}
-	length = max(1, len(word.FindString(sql)))
-	return sql[:length], length
+	if strings.HasPrefix(sql, "/*!") {
+		return executableComment(sql)
+	}
+	switch t := lexer.New(sql, lexer.Mode{NoBackslashEscapes: true}).Next(); {
+	case isAmbiguous(t):
+		return cutOff(sql)
+	case t.Kind == lexer.String:
+		return placeholder, len(t.Text)
+	case t.Kind == lexer.Comment:
+		return " ", len(t.Text)
+	default:
+		return t.Text, len(t.Text)
+	}
 }
 
 func cutOff(sql string) (replacement string, length int) { return " " + ellipsis, len(sql) }
 
-func isLineComment(sql string) bool {
-	rest, dashes := strings.CutPrefix(sql, "--")
-	return sql[0] == '#' || dashes && (rest == "" || rest[0] <= ' ' || rest[0] == unicode.MaxASCII)
-}
-
-func stringLiteral(sql string) (replacement string, length int) {
-	quote := sql[0]
-	for i := 1; i < len(sql); i++ {
-		switch {
-		case sql[i] != quote:
-		case sql[i-1] == '\\': // with NO_BACKSLASH_ESCAPES the literal ends here
-			return cutOff(sql)
-		case i+1 < len(sql) && sql[i+1] == quote:
-			i++
-		default:
-			return placeholder, i + 1
-		}
+// isAmbiguous reports whether a token could end elsewhere in another mode, character set or version.
+func isAmbiguous(t lexer.Token) bool {
+	switch {
+	case t.Partial, t.MayOpenDollarQuote():
+		return true
+	case t.Kind == lexer.QuotedName, strings.HasPrefix(t.Text, "/*+"):
+		return strings.ContainsAny(t.Text, `'"`)
 	}
-	return cutOff(sql)
+	return t.Kind == lexer.String && strings.Contains(t.Text, `\`+t.Text[:1])
 }
 
-func quotedName(sql string) (replacement string, length int) {
-	name, _, closed := strings.Cut(sql[1:], "`")
-	if !closed || strings.ContainsAny(name, `'"`) {
+// executableComment allows for both readings: depending on its version, mysqld skips the comment or parses its literals.
+func executableComment(sql string) (replacement string, length int) {
+	skipped, _, closed := strings.Cut(sql, "*/")
+	if !closed || strings.ContainsAny(skipped, `'"`) {
 		return cutOff(sql)
 	}
-	return "`" + name + "`", len(name) + len("``")
-}
-
-func blockComment(sql string) (replacement string, length int) {
-	body, _, closed := strings.Cut(sql[len("/*"):], "*/")
-	// mysqld parses version comments and hints, so a literal in one can contain the closing characters.
-	parsed := strings.HasPrefix(body, "!") || strings.HasPrefix(body, "+")
-	if !closed || parsed && strings.ContainsAny(body, `'"`) {
-		return cutOff(sql)
-	}
-	return " ", len(body) + len("/**/")
+	return " ", len(skipped) + len("*/")
 }
 
 // Printable returns text as valid UTF-8 of at most MaxText bytes, with U+FFFD for each character that is not printable.

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // quotedName matches an identifier as SHOW CREATE prints it.
@@ -67,51 +68,30 @@ func ParseDefinition(statement, database string) (Definition, error) {
 	return d, nil
 }
 
-func unquote(name string) string {
-	if name == "" {
-		return ""
-	}
-	return strings.ReplaceAll(name[1:len(name)-1], "``", "`")
-}
+func unquote(name string) string { return lexer.New(name, lexer.Mode{}).Next().Unquoted() }
 
-// splitElements splits the first parenthesis of a statement at its own commas.
+// splitElements splits the first parenthesis of a statement at its own commas. SHOW CREATE TABLE escapes with
+// backslashes in every mode, and this package's sessions do not have ANSI_QUOTES.
 func splitElements(statement string) (elements []string, rest string, complete bool) {
+	l := lexer.New(statement, lexer.Mode{})
 	depth, start := 0, 0
-	for i := 0; i < len(statement); i++ {
-		switch c := statement[i]; c {
-		case '`', '\'':
-			i = closingQuote(statement, i)
-		case '(':
+	for t := l.NextSQL(); t.Kind != lexer.End; t = l.NextSQL() {
+		end := len(statement) - len(l.Rest())
+		if depth == 1 && t.Is(",", ")") {
+			elements, start = append(elements, strings.TrimSpace(statement[start:end-1])), end
+		}
+		switch {
+		case t.Is("("):
 			if depth++; depth == 1 {
-				start = i + 1
+				start = end
 			}
-		case ',', ')':
-			if depth == 1 {
-				elements, start = append(elements, strings.TrimSpace(statement[start:i])), i+1
-			}
-			if c == ',' {
-				continue
-			}
+		case t.Is(")"):
 			if depth--; depth == 0 {
-				return elements, statement[i+1:], true
+				return elements, l.Rest(), true
 			}
 		}
 	}
 	return nil, "", false
-}
-
-// closingQuote returns the end of the quoted text that begins at an index. A doubled quote needs no case of its own,
-// because it reads as two adjacent texts.
-func closingQuote(text string, begin int) int {
-	for i := begin + 1; i < len(text); i++ {
-		if text[i] == text[begin] {
-			return i
-		}
-		if text[i] == '\\' && text[begin] == '\'' {
-			i++
-		}
-	}
-	return len(text)
 }
 
 // Create returns the statement that creates the table under a name, without its foreign keys. checkName gives the name

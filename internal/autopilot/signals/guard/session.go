@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // Session is a client connection.
@@ -51,28 +52,13 @@ func exceeds(age, limit time.Duration) bool { return limit > 0 && age > limit }
 func IsSelect(text string) bool {
 	// The server truncates the text, and what follows a common table expression may be in the missing part.
 	const truncatedAt = 1000
-	words := strings.FieldsFunc(strings.ToUpper(skipComments(text)), func(r rune) bool { return r < 'A' || r > 'Z' })
-	if len(words) == 0 {
-		return false
+	l := lexer.New(text, lexer.Mode{})
+	first := l.Next()
+	for first.Kind == lexer.Space || first.Kind == lexer.Comment || first.Is("(") {
+		first = l.Next() // not into an executable comment, which the server may have skipped
 	}
-	return words[0] == "SELECT" ||
-		words[0] == "WITH" && len(text) < truncatedAt && !slices.Contains(words, "UPDATE") && !slices.Contains(words, "DELETE")
-}
-
-// skipComments removes leading comments and parentheses. It returns nothing if the text starts with an executable
-// comment, which could hold any statement.
-func skipComments(text string) string {
-	for {
-		text = strings.TrimLeft(text, " \t\r\n\f\v(")
-		switch {
-		case strings.HasPrefix(text, "/*!"):
-			return ""
-		case strings.HasPrefix(text, "/*"):
-			_, text, _ = strings.Cut(text[len("/*"):], "*/")
-		case strings.HasPrefix(text, "--"), strings.HasPrefix(text, "#"):
-			_, text, _ = strings.Cut(text, "\n")
-		default:
-			return text
-		}
-	}
+	// The session's mode is unknown, so words in quotes count too.
+	words := strings.FieldsFunc(strings.ToUpper(l.Rest()), func(r rune) bool { return r < 'A' || r > 'Z' })
+	return first.Is("SELECT") ||
+		first.Is("WITH") && len(text) < truncatedAt && !slices.Contains(words, "UPDATE") && !slices.Contains(words, "DELETE")
 }
