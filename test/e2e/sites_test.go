@@ -17,6 +17,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -139,6 +140,28 @@ func TestSitesBesideOtherOperations(t *testing.T) {
 	awaitRemoval(t, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: p.east.c.Namespace, Name: naming.ServiceSource(p.east.c.Name)}})
 	p.east.sql(t, "INSERT INTO app.notes VALUES ('alone')")
 	p.west.answers(t, "SELECT @@super_read_only, ("+allNotes+")", "1\tlater,mistake")
+}
+
+func TestSitesBesideATableRestoreWaitForIt(t *testing.T) {
+	p := newSites(t, "one_instance")
+	p.east.c.Spec.Backup = &mysqlv1.BackupSpec{}
+	p.startEast(t)
+	p.addWest(t)
+	p.east.leads(t)
+	moment := p.east.sql(t, "INSERT INTO app.notes VALUES ('first'); SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%T.%fZ')")
+	p.east.passesOn(t, "later")
+	restore := beginTableRestore(t, p.east.c, moment, mysqlv1.RestoreObject{Database: "app", Table: "notes", AsTable: "restored"})
+	p.east.await(t, "the start of the table restore", func(*mysqlv1.MySQLCluster) bool {
+		return env.Get(t.Context(), client.ObjectKeyFromObject(restore), restore) == nil && restore.Status.Attempts > 0
+	})
+	p.commit(t, p.west)
+	p.east.reports(t, mysqlv1.ReasonSiteSwitchoverWaiting, "MySQLTableRestore "+restore.Name)
+	finishes(t, restore, mysqlv1.OperationCompleted, "1 table")
+	p.west.leads(t)
+	for _, s := range p.both() {
+		s.answers(t, "SELECT GROUP_CONCAT(note) FROM app.restored", "first")
+		noStagingIsLeft(t, s.c)
+	}
 }
 
 // lastGTID selects the newest transaction that the server has committed itself.
