@@ -29,6 +29,8 @@ type LagMeter struct {
 	reached, applying          time.Time
 	// complete is true if the follower lacks nothing that is much older than the marks.
 	complete bool
+	// gaps counts the interruptions of the states. A mark from before one says nothing about what was written in it.
+	gaps int
 }
 
 // lagMark says that the source had a set at a time.
@@ -37,6 +39,7 @@ type lagMark struct {
 	// set is nil until the feed has numbered the transactions before the position.
 	set      *gtid.Set
 	position binlog.Position
+	gaps     int
 }
 
 // AddState records what the source had at a time.
@@ -44,15 +47,16 @@ func (m *LagMeter) AddState(at time.Time, set gtid.Set) {
 	if at.Equal(m.lastState) {
 		return
 	}
-	if at.Sub(m.lastState) > maxStateGap && len(m.transactions) == 0 {
+	if at.Sub(m.lastState) > maxStateGap {
 		m.complete = false
+		m.gaps++
 	}
-	m.states, m.lastState = addMark(m.states, lagMark{at: at, set: &set}), at
+	m.states, m.lastState = m.addMark(m.states, lagMark{at: at, set: &set}), at
 }
 
 // AddPosition is AddState for a source without GTIDs.
 func (m *LagMeter) AddPosition(at time.Time, position binlog.Position) {
-	m.states = addMark(m.states, lagMark{at: at, position: position})
+	m.states = m.addMark(m.states, lagMark{at: at, position: position})
 }
 
 // AddTransaction records the next transaction to be sent.
@@ -61,12 +65,13 @@ func (m *LagMeter) AddTransaction(tx *binlog.Transaction) {
 		var one binlog.GTIDs
 		one.Add(tx.GTID)
 		m.lastTransaction = tx.Committed
-		m.transactions = addMark(m.transactions, lagMark{at: tx.Committed, set: new(one.Set())})
+		m.transactions = m.addMark(m.transactions, lagMark{at: tx.Committed, set: new(one.Set())})
 	}
 }
 
 // addMark thins a full list where it is densest, because the lag is wrong by up to the gap between two marks.
-func addMark(marks []lagMark, next lagMark) []lagMark {
+func (m *LagMeter) addMark(marks []lagMark, next lagMark) []lagMark {
+	next.gaps = m.gaps
 	if marks = append(marks, next); len(marks) <= maxMarks {
 		return marks
 	}
@@ -96,12 +101,12 @@ func (m *LagMeter) Advance(status Status, applied gtid.Set, applying time.Time) 
 			state.set = &status.Sent
 		}
 		if state.isIn(applied) {
-			m.reached, m.complete = state.at, true
+			m.reached, m.complete = state.at, m.complete || state.gaps == m.gaps
 		}
 	}
 	isApplied := func(k lagMark) bool { return k.isIn(applied) }
 	idle := status.State != NoFollower && applied.Contains(status.Sent)
-	if len(m.transactions) > 0 && (idle || isApplied(m.transactions[0])) {
+	if len(m.transactions) > 0 && m.transactions[0].gaps == m.gaps && (idle || isApplied(m.transactions[0])) {
 		m.complete = true
 	}
 	m.states, m.transactions = slices.DeleteFunc(m.states, isApplied), slices.DeleteFunc(m.transactions, isApplied)
@@ -138,7 +143,7 @@ func (m *LagMeter) SinceCurrent(now time.Time) *int64 {
 	if !m.reached.IsZero() {
 		return new(int64(now.Sub(m.reached).Seconds()))
 	}
-	if age, known := m.oldest(now); known && age >= farBehind {
+	if age, _ := m.oldest(now); age >= farBehind {
 		return new(int64(age.Seconds()))
 	}
 	return nil

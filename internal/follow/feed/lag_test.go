@@ -54,7 +54,7 @@ func TestLagIncludesTheBacklogOfTheCopy(t *testing.T) {
 	var m LagMeter
 	m.AddState(atSecond(0), upTo(9))
 	m.Advance(Status{State: NoFollower}, upTo(1), time.Time{})
-	expectLag(t, &m, 100, unknownLag, 100)
+	expectLag(t, &m, 100, 100, 100)
 	m.AddTransaction(committedAt(2, -7000))
 	m.Advance(sentUpTo(1), upTo(1), time.Time{})
 	expectLag(t, &m, 100, 7100, 7100)
@@ -90,6 +90,18 @@ func TestLagIsNotSmallAfterALostLink(t *testing.T) {
 	m.AddState(atSecond(600), upTo(9))
 	m.Advance(sentUpTo(1), upTo(1), time.Time{})
 	expectLag(t, &m, 601, 601, unknownLag)
+}
+
+func TestLagIsNotSmallOnceWhatPrecededAGapIsApplied(t *testing.T) {
+	var m LagMeter
+	m.AddState(atSecond(1), upTo(2))
+	m.AddTransaction(committedAt(2, 1))
+	m.Advance(sentUpTo(2), upTo(1), time.Time{})
+	m.AddState(atSecond(600), upTo(9000))
+	m.Advance(Status{State: NoFollower}, upTo(2), time.Time{})
+	expectLag(t, &m, 601, 600, unknownLag)
+	m.Advance(sentUpTo(9000), upTo(9000), time.Time{})
+	expectLag(t, &m, 601, 1, 0)
 }
 
 func TestLagOmitsWhatTheSourceHasLost(t *testing.T) {
