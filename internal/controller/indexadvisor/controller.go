@@ -106,13 +106,28 @@ func (r *Reconciler) launch(ctx context.Context, s *state, work *task.Indexes) e
 
 func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	o, err := r.Tasks.Poll(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: s.Job}, s.now)
-	if why := s.whyAbort(o.Status.Stage); err == nil && why != "" && (!o.Finished || o.Status.Stage == "") {
+	stage := o.Status.Stage
+	if why := s.whyAbort(stage); err == nil && why != "" && (!o.Finished || stage == "") {
 		o, err = taskpod.Failed("the Job was stopped: %s", why), r.deleteJobs(ctx, s)
 	}
 	if err != nil || !o.Finished {
 		return err
 	}
+	if o.Status.Stage == "" { // the Job was deleted before it had a result
+		if stopped, err := r.hasStopped(ctx, s, stage); err != nil || !stopped {
+			return err
+		}
+	}
 	return r.finish(ctx, s, o)
+}
+
+// hasStopped reports whether the pod can no longer change an index. It drops an unverified one while it terminates,
+// which would fail if a site switchover had begun.
+func (r *Reconciler) hasStopped(ctx context.Context, s *state, stage string) (bool, error) {
+	if s.Creating == "" || stage == task.StageComparing {
+		return true, nil
+	}
+	return r.Tasks.Stop(ctx, s.cluster.Namespace, backuppod.OwnerSelector(s.cluster, task.KindIndexCreate), s.now)
 }
 
 func (r *Reconciler) start(ctx context.Context, s *state, work *task.Indexes) (o taskpod.Observation, _ error) {

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	batchv1 "k8s.io/api/batch/v1"
-	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
@@ -237,19 +236,12 @@ func (s *state) retained(cause string) events.Event {
 	return events.StagingDataRetained(naming.StagingPrefix(string(s.restore.UID)), cause)
 }
 
-// stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write. A pod
-// on a lost node counts as stopped after its grace period.
+// stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write.
 func (r *Reconciler) stopAttempt(ctx context.Context, s *state) (stopped bool, err error) {
 	if s.restore.Status.Phase == mysqlv1.OperationCompleted {
 		return true, nil
 	}
-	selector := backuppod.OwnerSelector(s.restore, task.KindTables)
-	pod, err := taskpod.NewestPod(ctx, r.Uncached, s.restore.Namespace, selector)
-	if err != nil || pod != nil && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded) {
-		return true, err
-	}
-	stopped = pod == nil || pod.DeletionTimestamp != nil && s.now.After(pod.DeletionTimestamp.Time)
-	return stopped, r.DeleteJobs(ctx, s.restore.Namespace, selector, "")
+	return r.Stop(ctx, s.restore.Namespace, backuppod.OwnerSelector(s.restore, task.KindTables), s.now)
 }
 
 func (r *Reconciler) runCleanup(ctx context.Context, s *state) error {

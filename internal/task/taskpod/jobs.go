@@ -146,3 +146,14 @@ func DeleteJob(ctx context.Context, c client.Writer, job *batchv1.Job) error {
 	}
 	return nil
 }
+
+// Stop deletes a Job that still runs, and reports whether its pod can no longer write. A pod on a lost node counts as
+// stopped after its grace period.
+func (r Runner) Stop(ctx context.Context, namespace string, labels map[string]string, now time.Time) (stopped bool, err error) {
+	pod, err := NewestPod(ctx, r.Uncached, namespace, labels)
+	if err != nil || pod != nil && (pod.Status.Phase == corev1.PodFailed || pod.Status.Phase == corev1.PodSucceeded) {
+		return err == nil, err
+	}
+	stopped = pod == nil || pod.DeletionTimestamp != nil && now.After(pod.DeletionTimestamp.Time)
+	return stopped, r.DeleteJobs(ctx, namespace, labels, "")
+}
