@@ -32,7 +32,7 @@ const (
 	IndexBuild Kind = "IndexBuild"
 	// ImportCutover moves the writes from the source of an import to the cluster.
 	ImportCutover Kind = "ImportCutover"
-	// SiteSwitchover moves the writes to another site. Both sites ask. A forced promotion counts as one, but never asks.
+	// SiteSwitchover moves the writes to another site. Both sites ask. A forced promotion does not count as one.
 	SiteSwitchover Kind = "SiteSwitchover"
 )
 

@@ -125,14 +125,20 @@ func siteSwitchover(c *mysqlv1.MySQLCluster) Running {
 	if c.Spec.Sites == nil || s == nil || following(c).Kind == "" || !hasReason(c, mysqlv1.ConditionSitesReady, mysqlv1.ReasonSwitchingSites) {
 		return Running{}
 	}
-	// A switchover gives the term only to a standby that lacks nothing. Any other may need an update to catch up.
-	if s.Role == mysqlv1.SiteStandby && s.Primary.Site == c.Spec.Sites.Self && ptr.Deref(s.MissingTransactions, 0) > 0 {
+	if isCatchingUp(s) {
 		return Running{}
 	}
 	return Running{
 		Kind: SiteSwitchover, Fact: "the sites of MySQLCluster " + c.Name + " are switching over",
 		Remedy: "let them finish, or fix what the condition SitesReady reports",
 	}
+}
+
+// isCatchingUp reports whether a site takes over without the bounded wait of a switchover, which gives the term only to
+// a standby that lacks nothing. That has no deadline, and may need an update or a restart to end.
+func isCatchingUp(s *mysqlv1.SitesStatus) bool {
+	roles := []mysqlv1.SiteRole{s.Role, s.PeerRole}
+	return slices.Contains(roles, mysqlv1.SiteForcing) || !slices.Contains(roles, mysqlv1.SiteClosing) && ptr.Deref(s.MissingTransactions, 0) > 0
 }
 
 func indexBuild(c *mysqlv1.MySQLCluster) Running {

@@ -9,7 +9,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
 )
 
@@ -148,4 +152,27 @@ func TestReferencePage(t *testing.T) {
 		fmt.Fprintf(&text, "| %s | It %s |\n", kind, strings.TrimSuffix(kinds[kind], "."))
 	}
 	golden.Compare(t, page, []byte(before+begin+text.String()+"\n"+end+after))
+}
+
+func TestOnlyABoundedTakeoverHoldsARestart(t *testing.T) {
+	for _, test := range []struct {
+		role, peer mysqlv1.SiteRole
+		missing    int64
+		held       bool
+	}{
+		{mysqlv1.SiteStandby, mysqlv1.SiteClosing, 9, true},
+		{mysqlv1.SiteStandby, mysqlv1.SiteStandby, 0, true},
+		{mysqlv1.SiteStandby, mysqlv1.SiteStandby, 9, false},
+		{mysqlv1.SiteForcing, mysqlv1.SiteClosing, 9, false},
+		{mysqlv1.SiteStandby, mysqlv1.SiteForcing, 0, false},
+	} {
+		c := &mysqlv1.MySQLCluster{Spec: mysqlv1.MySQLClusterSpec{Sites: &mysqlv1.SitesSpec{}}, Status: mysqlv1.MySQLClusterStatus{
+			HA:         &mysqlv1.HAStatus{Bootstrapped: true, Following: true},
+			Sites:      &mysqlv1.SitesStatus{Role: test.role, PeerRole: test.peer, MissingTransactions: &test.missing},
+			Conditions: []metav1.Condition{{Type: string(mysqlv1.ConditionSitesReady), Reason: string(mysqlv1.ReasonSwitchingSites)}},
+		}}
+		if answer := Of(c, time.Time{}).Ask(Restart); answer.Blocks() != test.held {
+			t.Errorf("%+v: the answer is %+v", test, answer)
+		}
+	}
 }
