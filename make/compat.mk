@@ -14,6 +14,7 @@ release-record: ## Record the public surface of a release that RELEASED lists (V
 RELEASED_BACKUPS := internal/instance/instancetest/testdata/backups
 
 # The recorder is copied into the release's checkout, so that it runs that release's backup code and test harness.
+# It too needs the package layout of this checkout.
 .PHONY: release-backups
 release-backups: ## Record a backup store with the code of a release that RELEASED lists (VERSION=…).
 	@[ -n '$(filter $(VERSION)=%,$(RELEASED))' ] || { echo "add $(VERSION)=<commit> to RELEASED in make/olm.mk first" >&2; exit 1; }
