@@ -70,7 +70,7 @@ func locks(lock, unlock []string) []string {
 func remote(names []string) string {
 	var accounts []string
 	for _, name := range names {
-		accounts = append(accounts, quote(name)+`@'%'`)
+		accounts = append(accounts, Quote(name)+`@'%'`)
 	}
 	return strings.Join(accounts, `, `)
 }
@@ -82,8 +82,8 @@ func admit(l Login) string {
 	if l.Password == "" {
 		return `ALTER USER ` + user + ` ACCOUNT UNLOCK`
 	}
-	return `ALTER USER ` + user + ` ` + identified(l.Password) + ` REQUIRE SUBJECT ` + quote(l.Subject) + unrestricted +
-		` ACCOUNT UNLOCK ATTRIBUTE ` + quote(fmt.Sprintf(`{"incarnation": %q}`, l.Incarnation))
+	return `ALTER USER ` + user + ` ` + identified(l.Password) + ` REQUIRE SUBJECT ` + Quote(l.Subject) + unrestricted +
+		` ACCOUNT UNLOCK ATTRIBUTE ` + Quote(fmt.Sprintf(`{"incarnation": %q}`, l.Incarnation))
 }
 
 // SetAccounts updates the operator's accounts from the Secret, without binary logging.
@@ -97,16 +97,16 @@ func (s *Server) SetAccounts(ctx context.Context, a Accounts) error {
 func (s *Server) HasAccounts(ctx context.Context, a Accounts) (all bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)
 	defer cancel()
-	own := []string{`(` + quote(a.ManagerUser) + `, 'localhost')`}
+	own := []string{`(` + Quote(a.ManagerUser) + `, 'localhost')`}
 	for _, user := range append([]string{a.CloneUser, a.CatchupUser}, a.Members...) {
-		own = append(own, `(`+quote(user)+`, '%')`)
+		own = append(own, `(`+Quote(user)+`, '%')`)
 	}
 	if a.ShellUser != "" {
-		own = append(own, `(`+quote(a.ShellUser)+`, 'localhost')`, `(`+quote(a.ShellReader)+`, 'localhost')`)
+		own = append(own, `(`+Quote(a.ShellUser)+`, 'localhost')`, `(`+Quote(a.ShellReader)+`, 'localhost')`)
 	}
 	for _, user := range []string{a.BackupUser, a.LoaderUser} {
 		if user != "" {
-			own = append(own, `(`+quote(user)+`, '%')`)
+			own = append(own, `(`+Quote(user)+`, '%')`)
 		}
 	}
 	err = s.db.QueryRowContext(ctx, `SELECT COUNT(*) = ? FROM mysql.user WHERE (User, Host) IN (`+strings.Join(own, `, `)+`)`, len(own)).Scan(&all)
@@ -284,7 +284,7 @@ func (s *Server) kill(ctx context.Context, id uint64) error { return s.execKill(
 
 func (s *Server) execKill(ctx context.Context, statement string, id uint64) error {
 	_, err := s.db.ExecContext(ctx, fmt.Sprintf(statement, id))
-	if isNumber(err, erNoSuchThread) {
+	if ErrorNumber(err) == erNoSuchThread {
 		return nil // the session has already ended
 	}
 	return err

@@ -117,7 +117,7 @@ func accountsOf(ctx context.Context, conn *sql.Conn, user string) (list []grante
 func exclusion(user string, accounts []grantee) (statements []string, locked bool) {
 	locked = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(a grantee) bool { return a.replicates })
 	for _, a := range accounts {
-		name := quote(user) + `@` + quote(a.host)
+		name := Quote(user) + `@` + Quote(a.host)
 		switch {
 		case locked:
 			statements = append(statements, `ALTER USER `+name+` ACCOUNT LOCK`)

@@ -25,7 +25,7 @@ func (a Accounts) backupAccount() []string {
 
 // AdminFile returns an init file that gives a temporary server a local administrator.
 func AdminFile(user, password string) string {
-	account := quote(user) + `@'localhost'`
+	account := Quote(user) + `@'localhost'`
 	definition := account + ` ` + identified(password) + unrestricted + ` ACCOUNT UNLOCK`
 	return fmt.Sprintf("CREATE USER IF NOT EXISTS %[1]s;\nALTER USER %[1]s;\nGRANT ALL ON *.* TO %[2]s WITH GRANT OPTION;\n",
 		definition, account)
@@ -41,7 +41,7 @@ func SetRestoredAccounts(ctx context.Context, db *sql.DB, database string, a Acc
 	if err != nil {
 		return classify("look up the application's account", err)
 	}
-	statements := append(a.backupAccount(), `DROP USER IF EXISTS `+quote(a.SecretUser)+`@'localhost'`)
+	statements := append(a.backupAccount(), `DROP USER IF EXISTS `+Quote(a.SecretUser)+`@'localhost'`)
 	if plugin == "" {
 		statements = append(statements, InitialData{Accounts: a, Database: database}.application()...)
 	} else {

@@ -67,7 +67,7 @@ func (s *Server) Clone(ctx context.Context, d Donor, dir string) error {
 		}
 	}
 	_, err := s.db.ExecContext(ctx, fmt.Sprintf(`CLONE INSTANCE FROM %s@%s:%d IDENTIFIED BY %s DATA DIRECTORY = %s REQUIRE SSL`,
-		quote(d.User), quote(d.Host), d.Port, quote(d.Password), quote(dir)))
+		Quote(d.User), Quote(d.Host), d.Port, Quote(d.Password), Quote(dir)))
 	return classify("clone", err)
 }
 

@@ -186,7 +186,7 @@ func ignoreDone(err error) error {
 	return err
 }
 
-// quote returns a string literal for statements that take no parameters.
-func quote(text string) string {
+// Quote returns a string literal for statements that take no parameters.
+func Quote(text string) string {
 	return "'" + strings.NewReplacer(`\`, `\\`, `'`, `''`, "\x00", `\0`, "\n", `\n`, "\r", `\r`).Replace(text) + "'"
 }

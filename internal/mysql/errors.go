@@ -76,12 +76,15 @@ func classOfNumber(number uint16) error {
 }
 
 // IsLocked reports whether a statement timed out waiting for a lock. For Status, that is a lock on the grant tables.
-func IsLocked(err error) bool { return isNumber(err, erLockWaitTimeout) }
+func IsLocked(err error) bool { return ErrorNumber(err) == erLockWaitTimeout }
 
 // IsSessionGone reports whether KILL failed because the session had already ended.
-func IsSessionGone(err error) bool { return isNumber(err, erNoSuchThread) }
+func IsSessionGone(err error) bool { return ErrorNumber(err) == erNoSuchThread }
 
-func isNumber(err error, number uint16) bool {
-	var my *mysql.MySQLError
-	return errors.As(err, &my) && my.Number == number
+// ErrorNumber returns the number of an error that the server has sent, or 0.
+func ErrorNumber(err error) uint16 {
+	if sent, ok := errors.AsType[*mysql.MySQLError](err); ok {
+		return sent.Number
+	}
+	return 0
 }

@@ -60,7 +60,7 @@ func (s *Server) InterruptFeed(ctx context.Context) error {
 
 // ResetFeed removes the feed's stopped channel and its relay logs, if it exists.
 func (s *Server) ResetFeed(ctx context.Context) error {
-	if err := s.stop(ctx, "remove the feed", `RESET REPLICA ALL`+forFeed); !isNumber(err, erNoSuchChannel) {
+	if err := s.stop(ctx, "remove the feed", `RESET REPLICA ALL`+forFeed); ErrorNumber(err) != erNoSuchChannel {
 		return err
 	}
 	return nil

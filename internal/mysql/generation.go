@@ -20,8 +20,8 @@ func RecordGeneration() []string {
 // SetByGeneration returns a statement that sets a global variable to current, or to legacy if the data has no record.
 func SetByGeneration(variable, current, legacy string) string {
 	return fmt.Sprintf(`SET GLOBAL %s = IF(EXISTS (SELECT 1 FROM %s), %s, %s)`,
-		variable, generationTable, quote(current), quote(legacy))
+		variable, generationTable, Quote(current), Quote(legacy))
 }
 
 // SetTimeZone returns a statement that has the effect of the option default_time_zone.
-func SetTimeZone(name string) string { return `SET GLOBAL time_zone = ` + quote(name) }
+func SetTimeZone(name string) string { return `SET GLOBAL time_zone = ` + Quote(name) }

@@ -60,6 +60,6 @@ func (s *Server) withGTIDSession(ctx context.Context, f func(*sql.Conn) error) e
 func injectOne(ctx context.Context, conn *sql.Conn, one string) error {
 	return execAll(ctx, conn, []string{
 		// After a plain BEGIN, a server with super_read_only would commit it and hold more than it has reported.
-		`SET SESSION gtid_next = ` + quote(one), `START TRANSACTION READ WRITE`, `COMMIT`, `SET SESSION gtid_next = AUTOMATIC`,
+		`SET SESSION gtid_next = ` + Quote(one), `START TRANSACTION READ WRITE`, `COMMIT`, `SET SESSION gtid_next = AUTOMATIC`,
 	})
 }

@@ -57,9 +57,9 @@ const unrestricted = ` WITH MAX_USER_CONNECTIONS 1000 PASSWORD EXPIRE NEVER`
 func (a Accounts) own() []string {
 	var out []string
 	for _, one := range []struct{ account, password, require, first, privileges string }{
-		{quote(a.ManagerUser) + `@'localhost'`, a.ManagerPassword, ``, ``, `GRANT ALL ON *.* TO %s WITH GRANT OPTION`},
-		{quote(a.CloneUser) + `@'%'`, a.ClonePassword, ` REQUIRE X509`, ``, `GRANT BACKUP_ADMIN, CONNECTION_ADMIN ON *.* TO %s`},
-		{quote(a.CatchupUser) + `@'%'`, a.CatchupPassword, ` REQUIRE X509`, ` ACCOUNT LOCK`, `GRANT REPLICATION SLAVE, REPLICATION CLIENT, CONNECTION_ADMIN ON *.* TO %s`},
+		{Quote(a.ManagerUser) + `@'localhost'`, a.ManagerPassword, ``, ``, `GRANT ALL ON *.* TO %s WITH GRANT OPTION`},
+		{Quote(a.CloneUser) + `@'%'`, a.ClonePassword, ` REQUIRE X509`, ``, `GRANT BACKUP_ADMIN, CONNECTION_ADMIN ON *.* TO %s`},
+		{Quote(a.CatchupUser) + `@'%'`, a.CatchupPassword, ` REQUIRE X509`, ` ACCOUNT LOCK`, `GRANT REPLICATION SLAVE, REPLICATION CLIENT, CONNECTION_ADMIN ON *.* TO %s`},
 	} {
 		is := one.account + ` ` + identified(one.password) + one.require + unrestricted
 		out = append(out, `CREATE USER IF NOT EXISTS `+is+one.first, `ALTER USER `+is, fmt.Sprintf(one.privileges, one.account))
@@ -93,7 +93,7 @@ func (f InitialData) application() []string {
 	if f.Owner == "" {
 		return out
 	}
-	owner := quote(f.Owner) + `@'%'`
+	owner := Quote(f.Owner) + `@'%'`
 	out = append(out, fmt.Sprintf(`CREATE USER %s %s REQUIRE SSL`, owner, identified(f.OwnerPassword)), f.recordPassword())
 	if f.Database != "" {
 		// In a GRANT, _ and % in a database name are wildcards.
@@ -129,7 +129,7 @@ CREATE PROCEDURE mysql.keelson_install() IF NOT EXISTS (SELECT 1 FROM mysql.comp
 DELIMITER ;
 CALL mysql.keelson_install();
 DROP PROCEDURE mysql.keelson_install;
-`, quote("file://"+name))
+`, Quote("file://"+name))
 	}
 	return b.String()
 }

@@ -30,7 +30,7 @@ func (s *Server) SetOwner(ctx context.Context, a Accounts) (changed bool, err er
 	}
 	// One statement, because the container may stop between two.
 	return true, s.alterAccount(ctx, "set the owner's password", fmt.Sprintf(`ALTER USER IF EXISTS %s@'%%' %s, %s@'localhost' %s`,
-		quote(a.Owner), identifiedBy(last.plugin, a.OwnerPassword), quote(a.SecretUser), identified(a.OwnerPassword)))
+		Quote(a.Owner), identifiedBy(last.plugin, a.OwnerPassword), Quote(a.SecretUser), identified(a.OwnerPassword)))
 }
 
 // alterAccount runs an account statement. Behind the lock of a logical backup, each attempt would otherwise leave a
@@ -63,5 +63,5 @@ func (s *Server) lastOwner(ctx context.Context, a Accounts) (last lastOwner, err
 // recordPassword returns the statement that records the Secret's current password.
 func (a Accounts) recordPassword() string {
 	return fmt.Sprintf(`CREATE USER IF NOT EXISTS %s@'localhost' %s ACCOUNT LOCK COMMENT 'remembers the password in the Secret of the application'`,
-		quote(a.SecretUser), identified(a.OwnerPassword))
+		Quote(a.SecretUser), identified(a.OwnerPassword))
 }

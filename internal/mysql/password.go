@@ -14,7 +14,7 @@ import (
 // cluster's password rules: the history refuses a repeated one, and validate_password one without special characters.
 // A new primary could then not admit its members.
 func identified(password string) string {
-	return `IDENTIFIED WITH caching_sha2_password AS ` + quote(stored(password, newSalt()))
+	return `IDENTIFIED WITH caching_sha2_password AS ` + Quote(stored(password, newSalt()))
 }
 
 // identifiedBy is like identified, for an existing account. An account that uses mysql_native_password, which MySQL
@@ -23,7 +23,7 @@ func identifiedBy(plugin, password string) string {
 	if plugin != "mysql_native_password" {
 		return identified(password)
 	}
-	return `IDENTIFIED WITH mysql_native_password AS ` + quote(nativeHash(password))
+	return `IDENTIFIED WITH mysql_native_password AS ` + Quote(nativeHash(password))
 }
 
 // nativeHash returns the authentication string of mysql_native_password.

@@ -50,9 +50,9 @@ func (s *Server) ConfigureSource(ctx context.Context, src Source) error {
 func (src Source) statement() string {
 	var b strings.Builder
 	fmt.Fprintf(&b, `CHANGE REPLICATION SOURCE TO SOURCE_HOST = %s, SOURCE_PORT = %d, SOURCE_USER = %s`,
-		quote(src.Host), src.Port, quote(src.User))
+		Quote(src.Host), src.Port, Quote(src.User))
 	if src.Password != "" {
-		fmt.Fprintf(&b, `, SOURCE_PASSWORD = %s`, quote(src.Password))
+		fmt.Fprintf(&b, `, SOURCE_PASSWORD = %s`, Quote(src.Password))
 	}
 	if src.First {
 		b.WriteString(`, SOURCE_AUTO_POSITION = 1`) // refused while the applier runs; it persists
@@ -64,7 +64,7 @@ func (src Source) statement() string {
 		verifyName = 0
 	}
 	fmt.Fprintf(&b, `, SOURCE_SSL = 1, SOURCE_SSL_VERIFY_SERVER_CERT = %d, SOURCE_SSL_CA = %s, SOURCE_SSL_CERT = %s, SOURCE_SSL_KEY = %s`,
-		verifyName, quote(src.CA), quote(src.Cert), quote(src.Key))
+		verifyName, Quote(src.CA), Quote(src.Cert), Quote(src.Key))
 	return b.String()
 }
 

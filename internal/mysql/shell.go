@@ -28,7 +28,7 @@ func (a Accounts) shellAccounts() []string {
 	if a.ShellUser == "" {
 		return nil
 	}
-	admin, reader := quote(a.ShellUser)+`@'localhost'`, quote(a.ShellReader)+`@'localhost'`
+	admin, reader := Quote(a.ShellUser)+`@'localhost'`, Quote(a.ShellReader)+`@'localhost'`
 	login := identified(a.ManagerPassword)
 	both := admin + ` ` + login + `, ` + reader + ` ` + login + unrestricted + ` ACCOUNT UNLOCK`
 	return []string{
@@ -43,7 +43,7 @@ func (a Accounts) shellAccounts() []string {
 
 // InitFile80 returns the statements that follow InitFile on MySQL 8.0, where one privilege allows naming a definer.
 func InitFile80(a Accounts) string {
-	statements := `GRANT SET_USER_ID ON *.* TO ` + quote(a.ShellUser) + "@'localhost' WITH GRANT OPTION;\n"
+	statements := `GRANT SET_USER_ID ON *.* TO ` + Quote(a.ShellUser) + "@'localhost' WITH GRANT OPTION;\n"
 	if a.LoaderUser != "" {
 		statements += `GRANT SET_USER_ID ON *.* TO ` + remote([]string{a.LoaderUser}) + ";\n"
 	}

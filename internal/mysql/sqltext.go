@@ -2,16 +2,6 @@
 
 package mysql
 
-import (
-	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
-)
-
-// Quote returns a string literal for statements that take no parameters.
-func Quote(text string) string { return quote(text) }
-
-// QuoteName returns an identifier.
-func QuoteName(name string) string { return identifier.Quote(name) }
-
 // IdentifiedBy returns the clause that sets a password as a hash, for an account that has the given authentication
 // plugin. The result uses caching_sha2_password unless the plugin is mysql_native_password.
 func IdentifiedBy(plugin, password string) string { return identifiedBy(plugin, password) }

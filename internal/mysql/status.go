@@ -334,7 +334,7 @@ func (s *Server) BinlogFile(ctx context.Context) (file string, err error) {
 	var rest [4]sql.NullString
 	into := []any{&file, &rest[0], &rest[1], &rest[2], &rest[3]}
 	err = s.db.QueryRowContext(ctx, `SHOW BINARY LOG STATUS`).Scan(into...)
-	if isNumber(err, erParse) { // MySQL 8.0
+	if ErrorNumber(err) == erParse { // MySQL 8.0
 		err = s.db.QueryRowContext(ctx, `SHOW MASTER STATUS`).Scan(into...)
 	}
 	if errors.Is(err, sql.ErrNoRows) {

@@ -13,8 +13,8 @@ func TestQuote(t *testing.T) {
 	for text, want := range map[string]string{
 		`plain`: `'plain'`, `o'clock`: `'o''clock'`, `back\slash`: `'back\\slash'`, "two\nlines": `'two\nlines'`, `"`: `'"'`,
 	} {
-		if got := quote(text); got != want {
-			t.Errorf("quote(%q) = %s, want %s", text, got, want)
+		if got := Quote(text); got != want {
+			t.Errorf("Quote(%q) = %s, want %s", text, got, want)
 		}
 	}
 	if got := identifier.Quote("a`b"); got != "`a``b`" {

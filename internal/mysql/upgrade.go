@@ -17,7 +17,7 @@ func (s *Server) NativePasswordAccounts(ctx context.Context) (accounts []string,
 	err = each(rows, err, func() error {
 		var user, host string
 		err := rows.Scan(&user, &host)
-		accounts = append(accounts, quote(user)+"@"+quote(host))
+		accounts = append(accounts, Quote(user)+"@"+Quote(host))
 		return err
 	})
 	return accounts, classify("list accounts that use mysql_native_password", err)

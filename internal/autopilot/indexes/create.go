@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -97,7 +98,7 @@ func (c Creation) revert(ctx context.Context, statement string) error {
 		limited, cancel := context.WithTimeout(context.WithoutCancel(ctx), revertTimeout)
 		err := c.alter(limited, statement, revertTimeout)
 		cancel()
-		if err == nil || serverCode(err) == errCannotDrop || serverCode(err) == errNoKey {
+		if err == nil || mysql.ErrorNumber(err) == errCannotDrop || mysql.ErrorNumber(err) == errNoKey {
 			return nil
 		}
 		if attempt == revertAttempts || c.Wait(ctx, lockPause) != nil {
@@ -107,7 +108,7 @@ func (c Creation) revert(ctx context.Context, statement string) error {
 }
 
 func (c Creation) explain(err error) error {
-	switch serverCode(err) {
+	switch mysql.ErrorNumber(err) {
 	case 0:
 		return fmt.Errorf("%w. If the index exists, it is invisible, and is tried again only after %s", err, c.Create.Drop())
 	case errInterrupted:
@@ -116,7 +117,7 @@ func (c Creation) explain(err error) error {
 		return errors.New("the index was not created, because a long transaction used the table")
 	}
 	// The server's text can quote a row that a client wrote during the build.
-	return fmt.Errorf("the index was not created: MySQL error %d", serverCode(err))
+	return fmt.Errorf("the index was not created: MySQL error %d", mysql.ErrorNumber(err))
 }
 
 func (c Creation) observe(ctx context.Context) (map[key]query, error) {
@@ -170,7 +171,7 @@ func (c Creation) awaitStart(ctx context.Context) error {
 func (c Creation) alterBusyTable(ctx context.Context, statement string, limit time.Duration, await func(context.Context) error) error {
 	for round := 1; ; round++ {
 		err := c.alter(ctx, statement, limit)
-		if serverCode(err) != errLockWaitTimeout || round == lockRounds || c.Wait(ctx, roundPause) != nil || await(ctx) != nil {
+		if mysql.ErrorNumber(err) != errLockWaitTimeout || round == lockRounds || c.Wait(ctx, roundPause) != nil || await(ctx) != nil {
 			return err
 		}
 	}
@@ -189,7 +190,7 @@ func (c Creation) alter(ctx context.Context, statement string, limit time.Durati
 	defer func() { _ = conn.Close() }() // the result is known
 	for attempt := 1; ; attempt++ {
 		err := execWithin(ctx, primary.DB, conn, statement, limit)
-		if serverCode(err) != errLockWaitTimeout || attempt == lockAttempts || c.Wait(ctx, lockPause) != nil {
+		if mysql.ErrorNumber(err) != errLockWaitTimeout || attempt == lockAttempts || c.Wait(ctx, lockPause) != nil {
 			return err
 		}
 	}

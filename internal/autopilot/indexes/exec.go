@@ -5,11 +5,10 @@ package indexes
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
 	"time"
 
-	driver "github.com/go-sql-driver/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
 const (
@@ -53,17 +52,9 @@ func execWithin(ctx context.Context, db *sql.DB, conn *sql.Conn, statement strin
 	return err
 }
 
-// serverCode returns the number of an error that the server has sent, or 0.
-func serverCode(err error) uint16 {
-	if refusal, ok := errors.AsType[*driver.MySQLError](err); ok {
-		return refusal.Number
-	}
-	return 0
-}
-
 // unlessRefused drops an error of the server, and keeps one of the connection.
 func unlessRefused(err error) error {
-	if serverCode(err) != 0 {
+	if mysql.ErrorNumber(err) != 0 {
 		return nil
 	}
 	return err

@@ -16,6 +16,7 @@ import (
 	driver "github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
@@ -224,7 +225,7 @@ func (w world) testBlockedCreation(t *testing.T) {
 	must(t, err)
 	defer func() { _ = conn.Close() }()
 	must(t, execAll(t.Context(), conn, "SET sql_mode = ''"))
-	if err := execWithin(t.Context(), w.DB, conn, c.Create.Create(), time.Second); serverCode(err) != errInterrupted {
+	if err := execWithin(t.Context(), w.DB, conn, c.Create.Create(), time.Second); mysql.ErrorNumber(err) != errInterrupted {
 		t.Errorf("a statement that exceeds its time ends with %v", err)
 	}
 	if must(t, tx.Commit()); w.visibility(t) != "" {

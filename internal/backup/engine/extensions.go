@@ -10,6 +10,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // listExtensions returns what has been installed on a server, in an order in which it can be installed.
@@ -34,13 +35,13 @@ func listExtensions(ctx context.Context, db *sql.DB) ([]plan.Extension, error) {
 }
 
 func install(ctx context.Context, db *sql.DB, e plan.Extension) error {
-	function := ` FUNCTION ` + mysql.QuoteName(e.Name) + ` RETURNS ` + e.Returns + ` SONAME ` + mysql.Quote(e.Library)
+	function := ` FUNCTION ` + identifier.Quote(e.Name) + ` RETURNS ` + e.Returns + ` SONAME ` + mysql.Quote(e.Library)
 	typed := slices.Contains([]string{"STRING", "REAL", "INTEGER", "DECIMAL"}, e.Returns)
 	switch {
 	case e.Kind == plan.Component:
 		return inSession(ctx, db, `INSTALL COMPONENT `+mysql.Quote(e.Name))
 	case e.Kind == plan.Plugin:
-		return inSession(ctx, db, `INSTALL PLUGIN `+mysql.QuoteName(e.Name)+` SONAME `+mysql.Quote(e.Library))
+		return inSession(ctx, db, `INSTALL PLUGIN `+identifier.Quote(e.Name)+` SONAME `+mysql.Quote(e.Library))
 	case e.Kind == plan.Function && typed:
 		return inSession(ctx, db, `CREATE`+function)
 	case e.Kind == plan.AggregateFunction && typed:

@@ -8,7 +8,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // prepareDump returns the statements for the objects that mysqldump omits although tables depend on them, and notes in
@@ -41,7 +41,7 @@ func (d donor) tablespaces(ctx context.Context) (string, error) {
 		FROM information_schema.INNODB_TABLESPACES WHERE SPACE_TYPE = 'General' AND NAME <> 'mysql' ORDER BY NAME`)
 	var b strings.Builder
 	for _, row := range rows {
-		fmt.Fprintf(&b, "CREATE TABLESPACE %s FILE_BLOCK_SIZE = %s AUTOEXTEND_SIZE = %s;\n", mysql.QuoteName(row[0]), row[1], row[2])
+		fmt.Fprintf(&b, "CREATE TABLESPACE %s FILE_BLOCK_SIZE = %s AUTOEXTEND_SIZE = %s;\n", identifier.Quote(row[0]), row[1], row[2])
 	}
 	return b.String(), err
 }

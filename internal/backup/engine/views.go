@@ -9,7 +9,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -63,7 +63,7 @@ func (r Runner) checkIgnorable(ctx context.Context, as login, views []sqldump.Vi
 		return fmt.Errorf("list the tables: %w", err)
 	}
 	for _, row := range rows {
-		if name := mysql.QuoteName(row[0]) + "." + mysql.QuoteName(row[1]); !slices.Contains(names, name) {
+		if name := identifier.Quote(row[0]) + "." + identifier.Quote(row[1]); !slices.Contains(names, name) {
 			return task.Permanent(fmt.Errorf("mysqldump cannot omit an invalid view without also omitting %s, which has "+
 				"nearly the same name; correct or drop the view, which is among %s", name, listNames(views)))
 		}

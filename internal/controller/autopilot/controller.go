@@ -75,11 +75,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		Named("autopilot").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.Funcs{UpdateFunc: clusterChanged}))
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller autopilot: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // clusterChanged reports whether the spec changed, or an instance may have started and need the applied values.

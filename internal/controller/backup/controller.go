@@ -62,11 +62,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Owns(&batchv1.Job{}).
 		Watches(&mysqlv1.MySQLBackup{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks})).
 		Watches(&mysqlv1.MySQLCluster{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks}))
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller mysqlbackup: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // unblocks reports whether an update of a cluster or of another backup may let a waiting backup start.

@@ -51,11 +51,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 			predicate.Or[client.Object](predicate.GenerationChangedPredicate{}, predicate.AnnotationChangedPredicate{}))).
 		Owns(&batchv1.Job{}).
 		Watches(&mysqlv1.MySQLBackup{}, handler.EnqueueRequestsFromMapFunc(scheduleOfBackup))
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller mysqlbackupschedule: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 func scheduleOfBackup(_ context.Context, backup client.Object) []ctrl.Request {

@@ -74,11 +74,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Watches(&mysqlv1.MySQLBackup{}, handler.EnqueueRequestsFromMapFunc(clusterOfBackup),
 			builder.WithPredicates(predicate.Funcs{UpdateFunc: progressed}))
 	leader.Of(mgr).OnChange(r.holdsSent.Clear) // another leader may have sent other holds
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller clusterbackup: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // progressed reports whether the status of a cluster or a backup changed in a way that this controller acts on.

@@ -76,11 +76,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.Or[client.Object](kube.ClusterChanged(), instancesChanged))).
 		Watches(&corev1.Pod{}, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	leader.Of(mgr).OnChange(r.histories.Clear) // another leader may have written reports
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller crashloop: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // Reconcile observes the instances of one cluster, and writes or delivers a report if one is due.

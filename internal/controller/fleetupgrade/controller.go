@@ -53,10 +53,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	b := ctrl.NewControllerManagedBy(mgr).Named("fleetupgrade").
 		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(unfinished))
-	if err := leader.Complete(mgr, b, controller.Options{ReconciliationTimeout: kube.ReconcileTimeout}, r); err != nil {
-		return fmt.Errorf("build controller fleetupgrade: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // Reconcile evaluates all clusters. The request is empty.

@@ -49,10 +49,7 @@ type Reconciler struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("indexadvisor").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
-	if err := leader.Complete(mgr, b, controller.Options{ReconciliationTimeout: kube.ReconcileTimeout}, r); err != nil {
-		return fmt.Errorf("build controller indexadvisor: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 // Reconcile takes one step for one cluster.

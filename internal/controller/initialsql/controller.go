@@ -34,10 +34,7 @@ const (
 func Setup(mgr ctrl.Manager, shared sqlobject.Dependencies) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("initialsql").For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged()))
 	options := controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}
-	if err := leader.Complete(mgr, b, options, reconciler{shared}); err != nil {
-		return fmt.Errorf("build controller initialsql: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, options, reconciler{shared})
 }
 
 type reconciler struct{ sqlobject.Dependencies }

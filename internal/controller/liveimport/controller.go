@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"sync"
 	"time"
 
@@ -50,13 +49,9 @@ type Reconciler struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	const concurrency = 16 // a cutover must not wait for the unreachable sources of other imports
 	b := ctrl.NewControllerManagedBy(mgr).Named("import").For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged()))
-	err := leader.Complete(mgr, b, controller.Options{
+	return leader.Complete(mgr, b, controller.Options{
 		MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
 	}, r)
-	if err != nil {
-		return fmt.Errorf("build controller import: %w", err)
-	}
-	return nil
 }
 
 // Reconcile advances the import of a cluster. It decides from an uncached object, because a stale step must never reach

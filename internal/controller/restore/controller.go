@@ -5,7 +5,6 @@ package restore
 import (
 	"context"
 	"errors"
-	"fmt"
 
 	"github.com/go-logr/logr"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -55,13 +54,9 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("restore").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
 		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
-	err := leader.Complete(mgr, b, controller.Options{
+	return leader.Complete(mgr, b, controller.Options{
 		MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
 	}, r)
-	if err != nil {
-		return fmt.Errorf("build controller restore: %w", err)
-	}
-	return nil
 }
 
 // state is a cluster, which is nil if it does not exist, and its unfinished MySQLRestores, oldest first.

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
@@ -77,7 +76,7 @@ func (r *Reconciler) observeInstances(ctx context.Context, cluster *mysqlv1.MySQ
 	if f.Obstacle, err = r.observeObstacle(ctx, cluster, *f); err != nil {
 		return err
 	}
-	if f.VolumeBytes, err = r.smallestVolume(ctx, cluster); err != nil {
+	if f.VolumeBytes, err = r.Tasks.SmallestVolume(ctx, cluster); err != nil {
 		return err
 	}
 	if f.Archive, err = r.observeArchiver(ctx, cluster); err != nil || cluster.Status.Restore.Step != mysqlv1.RestoreStopping {
@@ -108,20 +107,6 @@ func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) 
 		return taskpod.Observation{}, err
 	}
 	return r.Tasks.StartPod(ctx, pod)
-}
-
-// smallestVolume returns the capacity of the smallest instance PVC. One that is not bound will have storage.size.
-func (r *Reconciler) smallestVolume(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
-	smallest := int64(math.MaxInt64)
-	for ordinal := range int(resources.Replicas(cluster)) {
-		pvc := &corev1.PersistentVolumeClaim{}
-		key := client.ObjectKey{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, ordinal))}
-		if err := r.Tasks.Client.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
-			return 0, fmt.Errorf("get PVC %s: %w", key.Name, err)
-		}
-		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
-	}
-	return smallest, nil
 }
 
 // observeArchiver returns nil if the cluster has no binlog archive.

@@ -70,10 +70,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	}
 	leader.Of(mgr).OnChange(r.delivered.Clear) // another leader may have sent another selection
 	options := controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}
-	if err := leader.Complete(mgr, b, options, r); err != nil {
-		return fmt.Errorf("build controller router: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, options, r)
 }
 
 // podChanged also compares the UID, because a pod that was recreated while a watch was down appears as an update.

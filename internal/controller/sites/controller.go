@@ -66,13 +66,9 @@ type memory struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	const concurrency = 16 // a switchover must not wait for the unreachable agents of other clusters
 	b := ctrl.NewControllerManagedBy(mgr).Named("sites").For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged()))
-	err := leader.Complete(mgr, b, controller.Options{
+	return leader.Complete(mgr, b, controller.Options{
 		MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
 	}, r)
-	if err != nil {
-		return fmt.Errorf("build controller sites: %w", err)
-	}
-	return nil
 }
 
 // Reconcile advances the site of a cluster. A stale object is harmless: the other site expects old states, and the

@@ -54,11 +54,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	b := ctrl.NewControllerManagedBy(mgr).
 		For(&mysqlv1.MySQLTableRestore{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
 		Owns(&batchv1.Job{})
-	err := leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
-	if err != nil {
-		return fmt.Errorf("build controller mysqltablerestore: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
 
 func hasEnded(restore *mysqlv1.MySQLTableRestore) bool {

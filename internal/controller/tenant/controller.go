@@ -40,10 +40,7 @@ const (
 func Setup(mgr ctrl.Manager, shared sqlobject.Dependencies) error {
 	b := ctrl.NewControllerManagedBy(mgr).Named("tenant").For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(sqlobject.PrimaryChanged()))
 	options := controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}
-	if err := leader.Complete(mgr, b, options, &reconciler{Dependencies: shared}); err != nil {
-		return fmt.Errorf("build controller tenant: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, options, &reconciler{Dependencies: shared})
 }
 
 type reconciler struct {

@@ -83,10 +83,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		Named("upgradeable").
 		Watches(&mysqlv1.MySQLCluster{}, handler.EnqueueRequestsFromMapFunc(one), builder.WithPredicates(blockingChanged())).
 		WatchesRawSource(first)
-	if err := leader.Complete(mgr, b, controller.Options{}, r); err != nil {
-		return fmt.Errorf("build controller upgradeable: %w", err)
-	}
-	return nil
+	return leader.Complete(mgr, b, controller.Options{}, r)
 }
 
 // blockingChanged passes the cluster changes that affect whether an upgrade is blocked.

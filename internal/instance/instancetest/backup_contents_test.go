@@ -12,6 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // contents maps a statement to its result. Two servers with equal contents are the same to their users.
@@ -60,7 +61,7 @@ func (w *world) contents(questions []string) contents {
 		in.schema(schema[0])
 	}
 	for _, schema := range in.list(`SELECT TABLE_SCHEMA FROM information_schema.TABLES WHERE TABLE_NAME = 'article'`) {
-		in.exec("USE " + mysql.QuoteName(schema[0]))
+		in.exec("USE " + identifier.Quote(schema[0]))
 		for _, question := range questions {
 			// A question about an index that does not exist yet must fail in the same way.
 			if err := in.try(question); err != nil {
@@ -108,7 +109,7 @@ func (in inspector) accounts() {
 }
 
 func (in inspector) schema(name string) {
-	in.ask("SHOW CREATE DATABASE " + mysql.QuoteName(name))
+	in.ask("SHOW CREATE DATABASE " + identifier.Quote(name))
 	of := " = " + mysql.Quote(name)
 	for _, query := range []string{
 		`SELECT IF(TABLE_TYPE = 'VIEW', 'VIEW', 'TABLE'), TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA` + of,
@@ -117,7 +118,7 @@ func (in inspector) schema(name string) {
 		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA` + of,
 	} {
 		for _, object := range in.list(query) {
-			kind, quoted := object[0], mysql.QuoteName(name)+"."+mysql.QuoteName(object[1])
+			kind, quoted := object[0], identifier.Quote(name)+"."+identifier.Quote(object[1])
 			statement := "SHOW CREATE " + kind + " " + quoted
 			in.ask(statement)
 			switch text := in.found[statement]; kind {
@@ -147,7 +148,7 @@ func (in inspector) table(schema, name, quoted string) {
 	for _, column := range in.list(`SELECT COLUMN_NAME, COLUMN_TYPE, COLLATION_NAME FROM information_schema.COLUMNS
 		WHERE TABLE_SCHEMA = ` + mysql.Quote(schema) + ` AND TABLE_NAME = ` + mysql.Quote(name) + ` ORDER BY ORDINAL_POSITION`) {
 		in.found["column "+strconv.Itoa(len(values))+" of "+quoted] = strings.Join(column, " ")
-		values = append(values, "IFNULL(HEX(CAST("+mysql.QuoteName(column[0])+" AS BINARY)), 'NULL')")
+		values = append(values, "IFNULL(HEX(CAST("+identifier.Quote(column[0])+" AS BINARY)), 'NULL')")
 	}
 	rows := in.rows("SELECT " + strings.Join(values, ", ") + " FROM " + quoted)
 	in.found["rows of "+quoted] = strings.Join(slices.Sorted(slices.Values(rows)), "\n")

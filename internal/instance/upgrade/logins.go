@@ -98,7 +98,7 @@ func prepareAll(ctx context.Context, conn *sql.Conn, statements string) (refusal
 		switch {
 		case err == nil:
 			_ = prepared.Close() //nolint:sqlclosecheck // it is never used
-		case slices.Contains(certain, errorNumber(err)):
+		case slices.Contains(certain, mysql.ErrorNumber(err)):
 			if lexer.ParseMode(mode) != lexer.ParseMode("") {
 				return shorten(err.Error()) + " (in the current sql_mode; if you also change that, do it in an earlier edit)", nil
 			}

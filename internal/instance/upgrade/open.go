@@ -12,6 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 const (
@@ -76,7 +77,7 @@ func failingTables(ctx context.Context, conn *sql.Conn, named []table) ([]table,
 	}
 	failed := map[table]bool{}
 	for _, t := range all {
-		if err := openTable(ctx, conn, t); errorNumber(err) != 0 {
+		if err := openTable(ctx, conn, t); mysql.ErrorNumber(err) != 0 {
 			failed[t] = true
 		} else if err != nil {
 			return nil, fmt.Errorf("open %s.%s: %w", t.schema, t.name, err)
@@ -105,12 +106,12 @@ func listTables(ctx context.Context, conn *sql.Conn) (all []table, err error) {
 func openTable(ctx context.Context, conn *sql.Conn, t table) error {
 	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
 	defer cancel()
-	if _, err := conn.ExecContext(ctx, `USE `+mysql.QuoteName(t.schema)); err != nil {
+	if _, err := conn.ExecContext(ctx, `USE `+identifier.Quote(t.schema)); err != nil {
 		return err
 	}
 	//nolint:gosec // the name is quoted
-	_, err := conn.ExecContext(ctx, `SELECT /*+ MAX_EXECUTION_TIME(10000) */ * FROM `+mysql.QuoteName(t.name)+` LIMIT 0`)
-	if errorNumber(err) == erQueryTimeout {
+	_, err := conn.ExecContext(ctx, `SELECT /*+ MAX_EXECUTION_TIME(10000) */ * FROM `+identifier.Quote(t.name)+` LIMIT 0`)
+	if mysql.ErrorNumber(err) == erQueryTimeout {
 		return nil // the view was opened, and the optimizer has been evaluating a constant part of it
 	}
 	return err
@@ -118,5 +119,5 @@ func openTable(ctx context.Context, conn *sql.Conn, t table) error {
 
 // isInconclusive reports whether an error says nothing about the table.
 func isInconclusive(err error) bool {
-	return slices.Contains([]uint16{0, erServerShutdown, erLockWaitTimeout, erDeadlock, erQueryInterrupted}, errorNumber(err))
+	return slices.Contains([]uint16{0, erServerShutdown, erLockWaitTimeout, erDeadlock, erQueryInterrupted}, mysql.ErrorNumber(err))
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
@@ -39,7 +40,7 @@ func execAll(t *testing.T, server *mysqld.Server, statements ...string) {
 	t.Helper()
 	conn := rootSession(t, server)
 	for _, text := range append([]string{`SET SESSION transaction_read_only = 0`}, statements...) {
-		text = strings.NewReplacer("<", "`", ">", mysql.QuoteName(odd)[1:]).Replace(text)
+		text = strings.NewReplacer("<", "`", ">", identifier.Quote(odd)[1:]).Replace(text)
 		if _, err := conn.ExecContext(t.Context(), text); err != nil {
 			t.Fatalf("%s: %v", text, err)
 		}

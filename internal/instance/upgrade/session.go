@@ -10,7 +10,6 @@ import (
 	"strings"
 	"time"
 
-	driver "github.com/go-sql-driver/mysql"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
@@ -72,14 +71,6 @@ func eachRow(ctx context.Context, conn *sql.Conn, query string, columns []any, u
 	ctx, cancel := context.WithTimeout(ctx, listTimeout)
 	defer cancel()
 	return resultset.Each(ctx, conn, query, columns, use)
-}
-
-// errorNumber returns the number of an error that mysqld sent, or 0.
-func errorNumber(err error) uint16 {
-	if sent, is := errors.AsType[*driver.MySQLError](err); is {
-		return sent.Number
-	}
-	return 0
 }
 
 // shorten returns the start of a text as valid UTF-8, without which the reply could not be encoded.

@@ -4,6 +4,7 @@ package leader
 
 import (
 	"context"
+	"fmt"
 	"sync"
 	"time"
 
@@ -19,16 +20,19 @@ import (
 // priorities, so that it starts with the most urgent ones when it takes over. An options.NewQueue must be built on
 // NewQueue.
 func Complete(mgr manager.Manager, b *builder.Builder, options controller.Options, r reconcile.Reconciler) error {
-	role := Of(mgr)
-	if role == nil {
-		return b.WithOptions(options).Complete(r)
-	}
-	if options.NewQueue == nil {
-		options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
-			return NewQueue(mgr, name, limiter)
+	gated := r
+	if role := Of(mgr); role != nil {
+		gated = role.reconciler(r)
+		if options.NewQueue == nil {
+			options.NewQueue = func(name string, limiter workqueue.TypedRateLimiter[reconcile.Request]) workqueue.TypedRateLimitingInterface[reconcile.Request] {
+				return NewQueue(mgr, name, limiter)
+			}
 		}
 	}
-	return b.WithOptions(options).Complete(role.reconciler(r))
+	if err := b.WithOptions(options).Complete(gated); err != nil {
+		return fmt.Errorf("build the controller of %T: %w", r, err)
+	}
+	return nil
 }
 
 // NewQueue returns a queue that hands out requests only on the leader.

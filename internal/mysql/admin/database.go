@@ -12,6 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // Database is a database and its defaults.
@@ -28,7 +29,7 @@ func (s *Session) ApplyDatabase(ctx context.Context, want Database) (have Databa
 	} else if satisfies(have.CharacterSet, want.CharacterSet) && satisfies(have.Collation, want.Collation) {
 		return have, nil, nil
 	}
-	statement := verb + " DATABASE " + mysql.QuoteName(want.Name)
+	statement := verb + " DATABASE " + identifier.Quote(want.Name)
 	if want.CharacterSet != "" {
 		statement += " CHARACTER SET " + mysql.Quote(want.CharacterSet)
 	}
@@ -51,7 +52,7 @@ func satisfies(have, want string) bool {
 func (s *Session) DropDatabase(ctx context.Context, name string) error {
 	have, err := s.readDatabase(ctx, name)
 	if err == nil && have.Name != "" {
-		statement := "DROP DATABASE " + mysql.QuoteName(name)
+		statement := "DROP DATABASE " + identifier.Quote(name)
 		err = s.write(ctx, statement, statement)
 	}
 	if err != nil {

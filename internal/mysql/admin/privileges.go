@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
 // applyPrivileges continues after a refused statement. Otherwise a grant on a missing table would keep a manual grant
@@ -100,14 +101,14 @@ func abbreviate(c grants.Change) grants.Change {
 
 // describe returns the part of a GRANT or REVOKE statement between the verb and the account.
 func describe(c grants.Change) string {
-	names, object := strings.Join(c.Names, ", "), mysql.QuoteName(c.Schema)+"."+mysql.QuoteName(c.Object)
+	names, object := strings.Join(c.Names, ", "), identifier.Quote(c.Schema)+"."+identifier.Quote(c.Object)
 	switch c.Level {
 	case grants.Global:
 		object = "*.*"
 	case grants.Database:
-		object = mysql.QuoteName(c.Schema) + ".*"
+		object = identifier.Quote(c.Schema) + ".*"
 	case grants.Column:
-		column := " (" + mysql.QuoteName(c.Column) + ")"
+		column := " (" + identifier.Quote(c.Column) + ")"
 		names = strings.Join(c.Names, column+", ") + column
 	case grants.Table:
 	case grants.Procedure:

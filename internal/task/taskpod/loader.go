@@ -37,6 +37,21 @@ func (r Runner) StartLoader(ctx context.Context, pod backuppod.Pod) (Observation
 
 // Capacity returns the size that the smallest instance PVC has, or may grow to.
 func (r Runner) Capacity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
+	smallest, err := r.SmallestVolume(ctx, cluster)
+	if err != nil {
+		return 0, err
+	}
+	refused := slices.ContainsFunc(cluster.Status.Conditions, func(c metav1.Condition) bool {
+		return c.Reason == string(mysqlv1.ReasonStorageGrowRefused)
+	})
+	if limit := cluster.Spec.Storage.MaxSize; limit != nil && !refused {
+		return max(smallest, limit.Value()), nil
+	}
+	return smallest, nil
+}
+
+// SmallestVolume returns the capacity of the smallest instance PVC. One that is not bound will have storage.size.
+func (r Runner) SmallestVolume(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int64, error) {
 	smallest := int64(math.MaxInt64)
 	for ordinal := range int(resources.Replicas(cluster)) {
 		pvc := &corev1.PersistentVolumeClaim{}
@@ -45,12 +60,6 @@ func (r Runner) Capacity(ctx context.Context, cluster *mysqlv1.MySQLCluster) (in
 			return 0, fmt.Errorf("get PVC %s: %w", key.Name, err)
 		}
 		smallest = min(smallest, cmp.Or(pvc.Status.Capacity.Storage().Value(), cluster.Spec.Storage.Size.Value()))
-	}
-	refused := slices.ContainsFunc(cluster.Status.Conditions, func(c metav1.Condition) bool {
-		return c.Reason == string(mysqlv1.ReasonStorageGrowRefused)
-	})
-	if limit := cluster.Spec.Storage.MaxSize; limit != nil && !refused {
-		return max(smallest, limit.Value()), nil
 	}
 	return smallest, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -87,7 +88,7 @@ func (j *job) installPlugins(ctx context.Context) error {
 	plugins, err := tables.Query(ctx, j.source.DB, `SELECT PLUGIN_NAME, PLUGIN_LIBRARY FROM information_schema.PLUGINS
 		WHERE PLUGIN_STATUS = 'ACTIVE' AND PLUGIN_LIBRARY IS NOT NULL AND PLUGIN_NAME <> 'clone'`)
 	for _, plugin := range plugins {
-		_ = tables.Exec(ctx, j.db, "INSTALL PLUGIN "+mysql.QuoteName(plugin[0])+" SONAME "+mysql.Quote(plugin[1]))
+		_ = tables.Exec(ctx, j.db, "INSTALL PLUGIN "+identifier.Quote(plugin[0])+" SONAME "+mysql.Quote(plugin[1]))
 	}
 	return err
 }

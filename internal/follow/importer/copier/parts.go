@@ -10,7 +10,7 @@ import (
 	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
@@ -54,7 +54,7 @@ func (j *job) keyRanges(ctx context.Context, t tables.Table) ([]string, error) {
 	if err != nil || len(first) == 0 {
 		return nil, err
 	}
-	key := mysql.QuoteName(first[0])
+	key := identifier.Quote(first[0])
 	bounds, err := tables.QueryRow(ctx, j.source.DB, "SELECT MIN("+key+"), MAX("+key+") FROM "+t.Name.String())
 	if err != nil {
 		return nil, err

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
@@ -45,7 +46,7 @@ func readSchema(ctx context.Context, source *outside.Server) (s schema, _ error)
 	}
 	for _, database := range databases {
 		if err := s.addDatabase(ctx, source, database); err != nil {
-			return s, fmt.Errorf("read the definitions of database %s: %w", mysql.QuoteName(database), err)
+			return s, fmt.Errorf("read the definitions of database %s: %w", identifier.Quote(database), err)
 		}
 	}
 	s.tables = make([]tables.Table, len(s.listed))
@@ -62,7 +63,7 @@ func (s *schema) addDatabase(ctx context.Context, source *outside.Server, databa
 	if err != nil {
 		return err
 	}
-	s.databases = append(s.databases, "CREATE DATABASE "+mysql.QuoteName(database)+" COLLATE "+mysql.Quote(row[0]))
+	s.databases = append(s.databases, "CREATE DATABASE "+identifier.Quote(database)+" COLLATE "+mysql.Quote(row[0]))
 	for _, list := range []string{
 		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + outside.IsDatabase("ROUTINE_SCHEMA"),
 		`SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? ORDER BY ACTION_ORDER`,
@@ -131,7 +132,7 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 		return fmt.Errorf("create the databases: %w", err)
 	}
 	for _, t := range s.tables {
-		err := imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(t.Name.Database), portable(t))
+		err := imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(t.Name.Database), portable(t))
 		if err := j.refuse("table "+t.Name.String(), err); err != nil {
 			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
@@ -143,7 +144,7 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 // other.
 func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
 	create := func(p program) error {
-		return imported.InSession(ctx, j.db.DB, "USE "+mysql.QuoteName(p.database), p.Session, p.Create)
+		return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(p.database), p.Session, p.Create)
 	}
 	created := func(p program) bool { return create(p) == nil }
 	left := slices.DeleteFunc(slices.Clone(s.programs), created)

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
@@ -80,7 +81,7 @@ func SetEvent(ctx context.Context, db *sql.DB, database string, event tables.Pro
 	if !event.Enabled {
 		statement = strings.TrimSuffix(statement, "ENABLE") + "DISABLE"
 	}
-	if err := InSession(ctx, db, "USE "+mysql.QuoteName(database), event.Session, statement); err != nil {
+	if err := InSession(ctx, db, "USE "+identifier.Quote(database), event.Session, statement); err != nil {
 		return fmt.Errorf("set the state of event %s: %w", tables.Name{Database: database, Table: event.Name}, err)
 	}
 	return nil
