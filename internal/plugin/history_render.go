@@ -67,7 +67,7 @@ func historySummary(found listing.Listing) string {
 	case len(omitted) > 0:
 		return text + " Not shown: " + strings.Join(omitted, " and ") + "; narrow the search or raise --limit."
 	case len(found.Statements)+len(found.RowChanges) == 0:
-		return text + " None matches; check the spelling and the case of the name."
+		return text + " None matches; check that period, and the spelling and the case of the name."
 	}
 	return text
 }

@@ -233,7 +233,7 @@ func (s session) runStatements(ctx context.Context, t shellTarget, input io.Read
 	if remedy := failure.remedy(t); err != nil && remedy != "" {
 		return errors.New(remedy)
 	}
-	if err == nil {
+	if end := in.end.Load(); err == nil || end != nil && !errors.Is(*end, io.EOF) {
 		err = in.unfinished()
 	}
 	if err != nil {

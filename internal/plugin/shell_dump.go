@@ -80,8 +80,9 @@ func (r *trackedReader) Read(p []byte) (int, error) {
 	n, err := r.reader.Read(p)
 	if err != nil {
 		r.end.Store(&err)
+		return n, io.EOF // client-go would print any other error as a log line
 	}
-	return n, err
+	return n, nil
 }
 
 // unfinished returns an error unless the whole input was read.

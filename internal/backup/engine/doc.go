@@ -1,4 +1,4 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package engine runs the tasks of backup pods: backup, deletion, archiving, restore and restore drills.
+// Package engine runs backups, deletions, the archiver, restores, drills, table restores, index Jobs and reports.
 package engine

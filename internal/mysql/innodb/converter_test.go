@@ -43,6 +43,7 @@ func TestConverterReplacesEngines(t *testing.T) {
 		"DELIMITER $$\nCREATE PROCEDURE p() BEGIN " + converted + " END$$\nALTER TABLE t ENGINE=<CSV|InnoDB>$$\ndelimiter ;\n" + converted,
 		"charset latin1\nDELIMITER //\nDO 1//CREATE TABLE a.b (a INT)//CREATE TABLE a.c (a INT) ENGINE=<CSV|InnoDB>",
 		"--it's\n# it's\n/* it's\n*/ SELECT 1--1, 2*/* it's */3, `\\`; -- it's\n" + converted,
+		`SET @note='expansion'; SELECT "5\" disk";` + converted,
 		`SET sql_mode=ANSI, foreign_key_checks=1; INSERT INTO t VALUES ('gbk', 'NO_BACKSLASH_ESCAPES\'');` + converted,
 		`SET sql_mode=NO_BACKSLASH_ESCAPES; SELECT 'a\b''';` + converted,
 	} {

@@ -3,11 +3,14 @@
 package innodb
 
 import (
+	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
+
+var ansiMode = regexp.MustCompile(`\bANSI`)
 
 // quoting finds where the session may read a script differently than the default mode does. The session's actual mode
 // is unknown, because the script is converted before it runs.
@@ -27,7 +30,7 @@ func (q *quoting) observeMode(mode string) {
 	mode = strings.ToUpper(mode)
 	isBitmask := mode != "" && mode[0] >= '1' && mode[0] <= '9'
 	q.possible.NoBackslashEscapes = q.possible.NoBackslashEscapes || isBitmask || strings.Contains(mode, "NO_BACKSLASH_ESCAPES")
-	q.possible.ANSIQuotes = q.possible.ANSIQuotes || isBitmask || strings.Contains(mode, "ANSI")
+	q.possible.ANSIQuotes = q.possible.ANSIQuotes || isBitmask || ansiMode.MatchString(mode)
 }
 
 // observeSetting examines a token of a SET statement. A mode can reach sql_mode through any other variable.

@@ -108,9 +108,9 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 	long := turn{of: r.Turns}
 	defer long.release()
 	statements.onLong = func() error { return long.take(ctx) }
+	var mode string
 	for readMode := true; ; long.release() {
 		if readMode {
-			var mode string
 			if err := conn.QueryRowContext(ctx, readSQLMode).Scan(&mode); err != nil {
 				return r.explain(ctx, err)
 			}
@@ -121,14 +121,18 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 			return r.exec(ctx, conn, "COMMIT")
 		}
 		if err == nil {
-			err = r.exec(ctx, conn, adapt(statement))
+			err = r.exec(ctx, conn, adapt(statement, lexer.ParseMode(mode)))
 		}
 		if err != nil {
 			return err
 		}
 		const longestSet = 4096
-		readMode = len(statement) < longestSet && strings.Contains(strings.ToLower(statement), "sql_mode")
+		readMode = len(statement) < longestSet && mayChangeMode(statement)
 	}
+}
+
+func mayChangeMode(statement string) bool {
+	return strings.Contains(strings.ToLower(statement), "sql_mode") || lexer.New(statement, lexer.Mode{}).NextSQL().Is("EXECUTE")
 }
 
 func (r Runner) exec(ctx context.Context, conn *sql.Conn, statement string) error {
@@ -142,12 +146,15 @@ func (r Runner) exec(ctx context.Context, conn *sql.Conn, statement string) erro
 
 // explain returns the error to show to users.
 func (r Runner) explain(ctx context.Context, err error) error {
+	const engineDisabled = 3161
 	const withheld = "the message is withheld, because it could quote the Secret"
 	switch refusal, refused := errors.AsType[*mysql.MySQLError](err); {
 	case ctx.Err() != nil:
 		return context.Cause(ctx)
 	case errors.Is(err, mysql.ErrInvalidConn), errors.Is(err, driver.ErrBadConn):
 		return errors.New("the session was interrupted, for example by a switchover or a restart")
+	case refused && refusal.Number == engineDisabled:
+		return errors.New("the cluster has only InnoDB tables, and this statement could not be converted (MySQL error 3161); use ENGINE=InnoDB")
 	case !r.confidential:
 		return err
 	case refused:

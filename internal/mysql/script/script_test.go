@@ -127,6 +127,8 @@ func TestRunner(t *testing.T) {
 			{`SET sql_mode = NO_BACKSLASH_ESCAPES; DO '\'; DO 1`, success},
 			{"/*!50003 SET sql_mode  = 'STRICT_TRANS_TABLES,NO_AUTO_CREATE_USER' */ ;", success},
 			{"SET sql_mode = TRADITIONAL; CREATE TABLE m (id INT) ENGINE=MyISAM ROW_FORMAT=FIXED", success},
+			{`PREPARE s FROM 'SET sql_mode = NO_BACKSLASH_ESCAPES'; EXECUTE s; DO '\'`, success},
+			{`SET @m = 'ANSI', sql_mode = TRADITIONAL; CREATE TABLE d (id INT COMMENT "\"") ENGINE=MyISAM`, "f.sql, line 1: the cluster has only InnoDB"},
 			{"DELIMITER //\nDO 1; SELECT * FROM missing//", "f.sql, line 2: Error 1146"},
 			{"DO 1;\n\\! true", "f.sql, line 2: Error 1064"},
 			{"source " + local, "f.sql, line 1: Error 1064"},
