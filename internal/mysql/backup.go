@@ -46,7 +46,7 @@ func SetRestoredAccounts(ctx context.Context, db *sql.DB, database string, a Acc
 		statements = append(statements, InitialData{Accounts: a, Database: database}.application()...)
 	} else {
 		statements = append(statements, a.recordPassword(),
-			`ALTER USER `+remote([]string{a.Owner})+` `+identifiedBy(plugin, a.OwnerPassword))
+			`ALTER USER `+remote([]string{a.Owner})+` `+IdentifiedBy(plugin, a.OwnerPassword))
 	}
 	for _, statement := range statements {
 		if _, err := db.ExecContext(ctx, statement); err != nil {

@@ -30,7 +30,7 @@ func (s *Server) SetOwner(ctx context.Context, a Accounts) (changed bool, err er
 	}
 	// One statement, because the container may stop between two.
 	return true, s.alterAccount(ctx, "set the owner's password", fmt.Sprintf(`ALTER USER IF EXISTS %s@'%%' %s, %s@'localhost' %s`,
-		Quote(a.Owner), identifiedBy(last.plugin, a.OwnerPassword), Quote(a.SecretUser), identified(a.OwnerPassword)))
+		Quote(a.Owner), IdentifiedBy(last.plugin, a.OwnerPassword), Quote(a.SecretUser), identified(a.OwnerPassword)))
 }
 
 // alterAccount runs an account statement. Behind the lock of a logical backup, each attempt would otherwise leave a

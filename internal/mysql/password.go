@@ -17,9 +17,9 @@ func identified(password string) string {
 	return `IDENTIFIED WITH caching_sha2_password AS ` + Quote(stored(password, newSalt()))
 }
 
-// identifiedBy is like identified, for an existing account. An account that uses mysql_native_password, which MySQL
+// IdentifiedBy is like identified, for an existing account. An account that uses mysql_native_password, which MySQL
 // 8.4 can still enable, keeps it, because its clients may support nothing else.
-func identifiedBy(plugin, password string) string {
+func IdentifiedBy(plugin, password string) string {
 	if plugin != "mysql_native_password" {
 		return identified(password)
 	}
@@ -115,4 +115,9 @@ func encodeDigest(digest string) string {
 	}
 	write(0, digest[31], digest[30], 3)
 	return b.String()
+}
+
+// PasswordMatches reports whether hash is an authentication string that IdentifiedBy could have written for password.
+func PasswordMatches(password, hash string) bool {
+	return password != "" && (isStored(password, hash) || nativeHash(password) == hash)
 }

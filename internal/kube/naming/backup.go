@@ -16,9 +16,7 @@ const AccountBackup = AccountPrefix + "backup"
 // BackupPassword derives the password of AccountBackup from the password of AccountClone. Deriving it avoids adding a
 // key to the Secret SecretInternal of existing clusters.
 func BackupPassword(clonePassword string) string {
-	mac := hmac.New(sha256.New, []byte(clonePassword))
-	mac.Write([]byte(AccountBackup))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
+	return derivedPassword(clonePassword, AccountBackup)
 }
 
 // SecretBackup returns the name of the Secret with which backup pods connect to a cluster. It has the keys KeyCACert,
@@ -134,3 +132,9 @@ func WithSuffix(name, suffix string) string {
 // AnnotationPruneTimelines on a MySQLCluster lists, separated by commas, the timelines of deleted clusters of the same
 // name that its retention may prune.
 const AnnotationPruneTimelines = Group + "/prune-timelines"
+
+func derivedPassword(clonePassword, account string) string {
+	mac := hmac.New(sha256.New, []byte(clonePassword))
+	mac.Write([]byte(account))
+	return hex.EncodeToString(mac.Sum(nil)[:16])
+}

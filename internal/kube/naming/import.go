@@ -2,12 +2,6 @@
 
 package naming
 
-import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-)
-
 // AnnotationVerifyImport on a MySQLCluster starts a new comparison with the source whenever its value changes.
 const AnnotationVerifyImport = Group + "/verify-import"
 
@@ -35,7 +29,5 @@ const KeyImporterPassword = "importer-password"
 
 // ImporterPassword derives the password of AccountImporter from the password of AccountClone, as BackupPassword does.
 func ImporterPassword(clonePassword string) string {
-	mac := hmac.New(sha256.New, []byte(clonePassword))
-	mac.Write([]byte(AccountImporter))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
+	return derivedPassword(clonePassword, AccountImporter)
 }

@@ -2,21 +2,13 @@
 
 package naming
 
-import (
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/hex"
-)
-
 // AccountLoader is the account with which a table restore writes to the primary. It lacks AccountPrefix, so that an
 // instance treats its sessions as those of clients, and kills them when it is demoted.
 const AccountLoader = "keelson-loader"
 
 // LoaderPassword derives the password of AccountLoader from the password of AccountClone, as BackupPassword does.
 func LoaderPassword(clonePassword string) string {
-	mac := hmac.New(sha256.New, []byte(clonePassword))
-	mac.Write([]byte(AccountLoader))
-	return hex.EncodeToString(mac.Sum(nil)[:16])
+	return derivedPassword(clonePassword, AccountLoader)
 }
 
 // SecretLoader returns the name of the Secret with KeyLoaderPassword. It is separate from SecretBackup, so that other
