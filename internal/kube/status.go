@@ -42,26 +42,29 @@ func StoreStatus[T client.Object](ctx context.Context, c client.StatusClient, ow
 	return nil
 }
 
-// ReportStatus writes what a controller has observed of a cluster, and removes what the same owner reported before and
-// now omits. It uses server-side apply, which cannot conflict, so it must not be used to store a decision.
-func ReportStatus(ctx context.Context, c client.StatusClient, owner client.FieldOwner, cluster *mysqlv1.MySQLCluster,
-	status *mysqlv1ac.MySQLClusterStatusApplyConfiguration, conditions []metav1.Condition,
-) error {
+// StatusReport writes what a controller has observed of a cluster. It uses server-side apply, which cannot conflict, so
+// it must not be used to store a decision.
+type StatusReport struct {
+	Client client.StatusClient
+	Owner  client.FieldOwner
+}
+
+// Write also removes what the owner reported before and now omits.
+func (r StatusReport) Write(ctx context.Context, cluster *mysqlv1.MySQLCluster, status *mysqlv1ac.MySQLClusterStatusApplyConfiguration, conditions []metav1.Condition) error {
 	for _, c := range conditions {
 		status.WithConditions(metav1ac.Condition().
 			WithType(c.Type).WithStatus(c.Status).WithObservedGeneration(c.ObservedGeneration).
 			WithLastTransitionTime(c.LastTransitionTime).WithReason(c.Reason).WithMessage(c.Message))
 	}
 	want := mysqlv1ac.MySQLCluster(cluster.Name, cluster.Namespace).WithUID(cluster.UID).WithStatus(status)
-	if err := c.Status().Apply(ctx, want, owner, client.ForceOwnership); client.IgnoreNotFound(err) != nil {
+	if err := r.Client.Status().Apply(ctx, want, r.Owner, client.ForceOwnership); client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("report the status of %s: %w", cluster.Name, err)
 	}
 	return nil
 }
 
-// ReportCondition is ReportStatus for an owner of one condition. It removes the condition if next is nil, and writes
-// nothing if next equals stored.
-func ReportCondition(ctx context.Context, c client.StatusClient, owner client.FieldOwner, cluster *mysqlv1.MySQLCluster, stored, next *metav1.Condition) error {
+// WriteCondition is Write for an owner of one condition, if next differs from stored. Nil removes the condition.
+func (r StatusReport) WriteCondition(ctx context.Context, cluster *mysqlv1.MySQLCluster, stored, next *metav1.Condition) error {
 	if equality.Semantic.DeepEqual(stored, next) {
 		return nil
 	}
@@ -69,5 +72,5 @@ func ReportCondition(ctx context.Context, c client.StatusClient, owner client.Fi
 	if next != nil {
 		conditions = append(conditions, *next)
 	}
-	return ReportStatus(ctx, c, owner, cluster, mysqlv1ac.MySQLClusterStatus(), conditions)
+	return r.Write(ctx, cluster, mysqlv1ac.MySQLClusterStatus(), conditions)
 }

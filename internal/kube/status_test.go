@@ -62,15 +62,15 @@ func TestStoreStatusOfAnOutdatedObject(t *testing.T) {
 	}
 }
 
-func TestReportConditionChangesOnlyThatOfItsOwner(t *testing.T) {
+func TestWriteConditionChangesOnlyThatOfItsOwner(t *testing.T) {
 	g, c, cluster := gomega.NewWithT(t), server.Client(t), &mysqlv1.MySQLCluster{}
 	createSample(t, "mysqlcluster", cluster)
 	condition := func(name string) *metav1.Condition {
 		return &metav1.Condition{Type: name, Status: metav1.ConditionTrue, Reason: "Test", LastTransitionTime: metav1.NewTime(time.Unix(1, 0))}
 	}
-	g.Expect(kube.ReportCondition(t.Context(), c, "a", cluster, nil, condition("A"))).To(gomega.Succeed())
-	g.Expect(kube.ReportCondition(t.Context(), c, "b", cluster, nil, condition("B"))).To(gomega.Succeed())
-	g.Expect(kube.ReportCondition(t.Context(), c, "a", cluster, condition("A"), nil)).To(gomega.Succeed())
+	g.Expect(kube.StatusReport{Client: c, Owner: "a"}.WriteCondition(t.Context(), cluster, nil, condition("A"))).To(gomega.Succeed())
+	g.Expect(kube.StatusReport{Client: c, Owner: "b"}.WriteCondition(t.Context(), cluster, nil, condition("B"))).To(gomega.Succeed())
+	g.Expect(kube.StatusReport{Client: c, Owner: "a"}.WriteCondition(t.Context(), cluster, condition("A"), nil)).To(gomega.Succeed())
 	g.Expect(c.Get(t.Context(), client.ObjectKeyFromObject(cluster), cluster)).To(gomega.Succeed())
 	g.Expect(cluster.Status.Conditions).To(gomega.ConsistOf(gomega.HaveField("Type", "B")))
 }

@@ -131,7 +131,7 @@ func (d *directory) removeAbandoned(root *os.Root) {
 			continue
 		}
 		info, err := entry.Info()
-		if err == nil && time.Since(info.ModTime()) > abandonedAfter { //nolint:forbidigo // file times are real time
+		if err == nil && time.Since(info.ModTime()) > abandonedAfter { // file times are real time
 			_ = root.Remove(path.Join(d.base, entry.Name()))
 		}
 	}

@@ -42,7 +42,8 @@ func (r *Reconciler) report(ctx context.Context, s *state) error {
 	if equality.Semantic.DeepEqual(stored, s.status) && equality.Semantic.DeepEqual(before, after) {
 		return nil
 	}
-	if err := kube.ReportStatus(ctx, r.Client, naming.OwnerBackup, s.cluster, s.configuration(), after); err != nil {
+	report := kube.StatusReport{Client: r.Client, Owner: naming.OwnerBackup}
+	if err := report.Write(ctx, s.cluster, s.configuration(), after); err != nil {
 		return err
 	}
 	if rangeChanged {

@@ -65,5 +65,5 @@ func (r reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.R
 
 // report writes the condition if it has changed, or removes it if next is nil.
 func (r reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, next *metav1.Condition) error {
-	return kube.ReportCondition(ctx, r.Client, naming.OwnerInitialSQL, cluster, findCondition(cluster.Status.Conditions), next)
+	return kube.StatusReport{Client: r.Client, Owner: naming.OwnerInitialSQL}.WriteCondition(ctx, cluster, findCondition(cluster.Status.Conditions), next)
 }

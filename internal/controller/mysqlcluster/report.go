@@ -32,7 +32,8 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	status := buildStatus(s)
 	if !sameStatus(s.cluster.Status, status) {
 		own := slices.DeleteFunc(slices.Clone(status.Conditions), belongsToOtherController)
-		if err := kube.ReportStatus(ctx, r.Client, naming.OwnerStatus, s.cluster, statusConfiguration(status), own); err != nil {
+		report := kube.StatusReport{Client: r.Client, Owner: naming.OwnerStatus}
+		if err := report.Write(ctx, s.cluster, statusConfiguration(status), own); err != nil {
 			return kube.Retry(err)
 		}
 	}

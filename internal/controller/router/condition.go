@@ -82,5 +82,5 @@ func (r *Reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, 
 	if want != nil {
 		next = meta.FindStatusCondition(kube.SetCondition(cluster.Status.Conditions, *want, cluster.Generation, r.Clock.Now()), string(want.Type))
 	}
-	return kube.ReportCondition(ctx, r.Client, naming.OwnerRouter, cluster, stored, next)
+	return kube.StatusReport{Client: r.Client, Owner: naming.OwnerRouter}.WriteCondition(ctx, cluster, stored, next)
 }

@@ -178,6 +178,6 @@ func TestStatusIsWrittenInOnePlace(t *testing.T) {
 	})
 	slices.Sort(writers)
 	if want := []string{"internal/kube/ha.go", "internal/kube/status.go"}; !slices.Equal(writers, want) {
-		t.Errorf("%q write a status, want only %q; use kube.StoreStatus or kube.ReportStatus", writers, want)
+		t.Errorf("%q write a status, want only %q; use kube.StoreStatus or kube.StatusReport", writers, want)
 	}
 }
