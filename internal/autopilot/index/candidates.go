@@ -9,7 +9,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
-// newLexer reads the optimizer's output, in which double quotes enclose only names, and backslashes escape in every mode.
+// newLexer reads the optimizer's output, in which double quotes enclose only names, and backslashes escape in every
+// mode.
 func newLexer(text string) *lexer.Lexer { return lexer.New(text, lexer.Mode{ANSIQuotes: true}) }
 
 // terms splits a query. A qualified name, a comparison operator, "order by" and "group by" are one term each.

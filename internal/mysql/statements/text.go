@@ -76,7 +76,8 @@ func isAmbiguous(t lexer.Token) bool {
 	return t.Kind == lexer.String && strings.Contains(t.Text, `\`+t.Text[:1])
 }
 
-// executableComment allows for both readings: depending on its version, mysqld skips the comment or parses its literals.
+// executableComment allows for both readings: depending on its version, mysqld skips the comment or parses its
+// literals.
 func executableComment(sql string) (replacement string, length int) {
 	skipped, _, closed := strings.Cut(sql, "*/")
 	if !closed || strings.ContainsAny(skipped, `'"`) {
