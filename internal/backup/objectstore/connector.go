@@ -94,7 +94,7 @@ func (c *connector[C]) client(stall time.Duration) (client C, _ error) {
 }
 
 func environment(name string) string {
-	return os.Getenv(name) // set by the platform, not by the operator
+	return os.Getenv(name) //nolint:forbidigo // set by the platform, not by the operator
 }
 
 // readToken returns the ServiceAccount token in the file that a variable names. The kubelet replaces it regularly.
