@@ -27,6 +27,8 @@ type Import struct {
 	// Method is Clone, Logical, or anything else to choose automatically.
 	Method  string `json:"method,omitempty"`
 	Threads int    `json:"threads,omitempty"`
+	// AcceptDifferences names the objects that may be copied inexactly.
+	AcceptDifferences []string `json:"acceptDifferences,omitempty"`
 	// VolumeBytes, Config and RequiresTLS describe the cluster.
 	VolumeBytes int64             `json:"volumeBytes,omitempty"`
 	Config      map[string]string `json:"config,omitempty"`

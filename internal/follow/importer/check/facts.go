@@ -68,6 +68,8 @@ type Cluster struct {
 	VerifiesSource bool
 	// Method is Clone, Logical, or anything else to choose automatically.
 	Method string
+	// Accepted is spec.import.acceptDifferences.
+	Accepted []string
 }
 
 // The methods of a copy.
@@ -135,10 +137,14 @@ func (f *findings) addIf(applies bool, format string, args ...any) { //nolint:re
 
 // addFor adds a finding about some objects, if there are any. The format has one verb for their names.
 func (f *findings) addFor(names []string, format string) {
+	f.addIf(len(names) > 0, format, abridge(names))
+}
+
+func abridge(names []string) string {
 	const shown = 5
 	text := strings.Join(names[:min(len(names), shown)], ", ")
 	if len(names) > shown {
 		text += fmt.Sprintf(" and %d more", len(names)-shown)
 	}
-	f.addIf(len(names) > 0, format, text)
+	return text
 }

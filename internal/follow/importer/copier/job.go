@@ -114,7 +114,7 @@ func (j *job) check(ctx context.Context) error {
 	j.cluster = check.Cluster{
 		Version: own, Config: t.Import.Config, Fixed: t.Cluster.Settings, VolumeBytes: t.Import.VolumeBytes,
 		Database: t.Cluster.Database, Owner: t.Cluster.Owner, RequiresTLS: t.Import.RequiresTLS, Method: t.Import.Method,
-		VerifiesSource: strings.HasPrefix(t.External.SSLMode, "VERIFY_"),
+		VerifiesSource: strings.HasPrefix(t.External.SSLMode, "VERIFY_"), Accepted: t.Import.AcceptDifferences,
 	}
 	credentials, err := outside.ReadCredentials(t)
 	if err != nil {
@@ -133,6 +133,12 @@ func (j *job) check(ctx context.Context) error {
 		j.findings.Method, _ = check.Method(j.facts, j.cluster)
 	}
 	return nil
+}
+
+// review adds the findings for what cannot be copied exactly.
+func (j *job) review(differences ...check.Difference) {
+	blockers, warnings := j.cluster.Review(differences...)
+	j.findings.Blockers, j.findings.Warnings = append(j.findings.Blockers, blockers...), append(j.findings.Warnings, warnings...)
 }
 
 // rehearse creates every definition on the cluster's version, which finds reserved words and removed features.
