@@ -90,7 +90,7 @@ test-feed: $(OLDEST_SOURCE_DIR)/installed $(TOOL_gotestsum) ## Test the feed and
 	$(call gotest,feed,.,-count=1 ./internal/follow/feed)
 	mysql="$$($(DEVCLUSTER) mysql-bin --series 8.4)"; \
 	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_FEED_SOURCE_BIN='$(OLDEST_SOURCE_DIR)/environment/bin'; \
-	$(call gotest,importer,.,-count=1 ./internal/follow/importer/copier)
+	$(call gotest,importer,.,-count=1 ./internal/follow/importer/copier ./internal/mysql/tables)
 
 # OLDEST_KUBERNETES is conda-forge's release of the oldest supported Kubernetes version.
 OLDEST_KUBERNETES := 1.30.3

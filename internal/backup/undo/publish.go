@@ -196,6 +196,11 @@ func (l *load) triggersOf(ctx context.Context, names *namer, i *item) (list []de
 			return nil, err
 		}
 		l.warnIfRenamed(i, kindTrigger, trigger.Name, name)
+		trigger, changed := i.Replicable(trigger)
+		if changed {
+			l.warn(fmt.Sprintf("trigger %s is restored without NO_BACKSLASH_ESCAPES, with which MySQL cannot open %s; its strings "+
+				"keep their values, but a backslash now escapes in LIKE patterns", identifier.Quote(name), i.final))
+		}
 		if !exists {
 			list = append(list, programIn(i.final.Database, trigger.Moved(name, i.final.Table)))
 		}

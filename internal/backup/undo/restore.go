@@ -79,6 +79,7 @@ type load struct {
 	passes   int
 	warnings []string
 	crashes  crashes
+	limits   tables.Limits
 }
 
 // Run copies the objects from a temporary server that was opened with tables.Open. After a failover, it keeps the
@@ -88,13 +89,11 @@ func (r Restore) Run(ctx context.Context, source *sql.DB) error {
 	if err != nil {
 		return classify(err)
 	}
-	if err := tables.PrepareSource(ctx, source); err != nil {
-		return err
-	}
+	l := &load{Restore: r, selection: selected, source: source}
 	for _, i := range selected.items {
+		l.limits.Add(i.Limits...)
 		i.staged = tables.Name{Database: r.staging().database(r.Task.Attempt, selected.databaseIndex(i.final.Database)), Table: i.final.Table}
 	}
-	l := &load{Restore: r, selection: selected, source: source}
 	return r.onPrimary(ctx, l.pass)
 }
 
@@ -129,7 +128,7 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	if err := l.createStaging(ctx, p.DB); err != nil {
 		return err
 	}
-	copier := tables.Copier{Source: l.source, Target: p.Target, Throttle: p.Throttle, Progress: l.Report.Add}
+	copier := tables.Copier{Source: l.source, Target: p.Target, Throttle: p.Throttle, Progress: l.Report.Add, Limits: &l.limits}
 	data, _ := l.bytes()
 	l.begin(task.StageCopying, data)
 	checks := newNamer(p.DB, l.Task.Prefix)

@@ -51,6 +51,8 @@ func TestRestoreOnRealServers(t *testing.T) {
 		{"a target that appears meanwhile is kept", e.lateTarget},
 		{"a second attempt finishes what the first has published", e.secondAttempt},
 		{"a replaced attempt cannot publish", e.replacedAttempt},
+		{"labels and programs that MySQL misprints are restored", e.unusualDefinitions},
+		{"generated columns keep the time zone of their writer", e.generatedInAnotherZone},
 		{"generated columns that differ are reported", e.generatedColumns},
 		{"a value above max_allowed_packet names the setting", e.valueTooLarge},
 		{"only a replica that applies has a lag", e.replicaLag},
@@ -315,12 +317,12 @@ func (e *env) replacedAttempt(t *testing.T) {
 
 func (e *env) generatedColumns(t *testing.T) {
 	t.Helper()
-	e.query(t, e.target, "SET GLOBAL time_zone = 'America/New_York'")
-	defer e.query(t, e.target, "SET GLOBAL time_zone = 'Europe/Berlin'")
-	if result := e.restore(t, task.Object{Database: "vals", Table: "zoned"}); !strings.Contains(result.Warning, "generated columns") {
+	e.query(t, e.source, "SET time_zone = '+00:07'; CREATE TABLE vals.odd (ts TIMESTAMP, t TIME AS (ts) STORED) SELECT NOW() ts")
+	defer e.query(t, e.source, "DROP TABLE vals.odd")
+	if result := e.restore(t, task.Object{Database: "vals", Table: "odd"}); !strings.Contains(result.Warning, "column `t` of") {
 		t.Errorf("got %+v; want a warning", result)
 	}
-	e.expectSame(t, "SELECT id, ts FROM vals.zoned")
+	e.expectSame(t, "SELECT ts FROM vals.odd")
 }
 
 func (e *env) valueTooLarge(t *testing.T) {

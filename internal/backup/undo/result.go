@@ -39,6 +39,9 @@ func (l *load) result(pending []definition) task.TablesResult {
 			result.Rows += i.sum.Rows
 		}
 	}
+	for _, limit := range l.limits.List() {
+		l.warn(fmt.Sprintf("column %s of %s: %s", identifier.Quote(limit.Column), limit.Table, limit.Cause))
+	}
 	scripts := make([]string, len(pending))
 	for i, d := range pending {
 		scripts[i] = d.script()

@@ -174,7 +174,7 @@ func (s *selection) addTable(ctx context.Context, source *sql.DB, name, final ta
 	if _, err := tables.Query(ctx, source, "ANALYZE TABLE "+name.String()); err != nil {
 		return fmt.Errorf("analyze %s: %w", name, err)
 	}
-	t, err := tables.Describe(ctx, source, name)
+	t, err := tables.DescribeOwn(ctx, source, name)
 	if err != nil {
 		return err
 	}

@@ -9,10 +9,7 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
-
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
 const (
@@ -27,36 +24,42 @@ const (
 
 // Copier copies rows between two servers.
 type Copier struct {
-	// Source is a pool from Open that has been given to PrepareSource.
+	// Source is a pool from Open.
 	Source *sql.DB
 	Target Target
 	// Throttle is called before each transaction, and may delay it.
 	Throttle func(context.Context)
 	// Progress receives the size of the values that were written, or read by Sum. It is called concurrently.
 	Progress func(bytes int64)
+	// Limits, which may be nil, receives the columns with values that were not copied exactly.
+	Limits *Limits
 }
 
 // Copy inserts the rows of a table into an empty table of the same definition, and returns the checksum of the source.
 // After an error, the target has some of the rows.
 func (c Copier) Copy(ctx context.Context, t Table, into Name) (Checksum, error) {
-	return c.copy(ctx, Part{From: c.Source, Table: t, Writers: writers}, newRowFormat(t), into)
+	var sum Checksum
+	err := c.copy(ctx, Part{From: c.Source, Table: t, Writers: writers}, into, &sum)
+	return sum, err
 }
 
-func (c Copier) copy(ctx context.Context, part Part, format rowFormat, into Name) (Checksum, error) {
+// copy computes the checksum unless sum is nil.
+func (c Copier) copy(ctx context.Context, part Part, into Name, sum *Checksum) error {
 	t := part.Table
 	settings, err := QueryRow(ctx, c.Target, "SELECT @@max_allowed_packet, @@GLOBAL.time_zone")
 	if err != nil {
-		return Checksum{}, fmt.Errorf("read the settings of the target: %w", err)
+		return fmt.Errorf("read the settings of the target: %w", err)
+	}
+	format, err := writingFormat(ctx, part, settings[1], c.Limits)
+	if err != nil {
+		return fmt.Errorf("read rows: %w", err)
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	batches := make(chan *batch)
 	r := &reader{format: format, batches: batches}
-	r.insert = r.format.insertInto(into)
+	r.insert = "INSERT INTO " + into.String() + format.columnList()
 	r.packet, _ = strconv.Atoi(settings[0]) // it is an integer variable
-	if settings[1] != "SYSTEM" && t.Definition.hasExpressions() {
-		r.format = r.format.inZone(mysql.Quote(settings[1]))
-	}
 	r.write = func(b *batch) {
 		if err := c.write(ctx, b, r.packet); err != nil {
 			fail(err)
@@ -71,13 +74,12 @@ func (c Copier) copy(ctx context.Context, part Part, format rowFormat, into Name
 			}
 		})
 	}
-	sum, err := r.read(ctx, part)
-	if err != nil {
+	if err := r.read(ctx, part, sum); err != nil {
 		fail(fmt.Errorf("read rows: %w", err))
 	}
 	close(batches)
 	writing.Wait()
-	return sum, context.Cause(ctx)
+	return context.Cause(ctx)
 }
 
 // writersFor returns 1 for a table with its own full-text document IDs, which InnoDB accepts only in ascending order.
@@ -101,7 +103,7 @@ func (e TooLargeError) Error() string {
 
 // reader turns the rows of the source into batches.
 type reader struct {
-	format rowFormat
+	format *rowFormat
 	insert string
 	// packet is max_allowed_packet of the target.
 	packet  int
@@ -114,26 +116,19 @@ type reader struct {
 	capacity int
 }
 
-func (r *reader) read(ctx context.Context, part Part) (Checksum, error) {
-	t := part.Table
-	query := "SELECT " + strings.Join(slices.Concat(r.format.compared, r.format.hints), ", ") + " FROM " + t.Name.String()
-	if part.Condition != "" {
-		query += " WHERE " + part.Condition
-	}
-	if t.hasDocumentIDs() {
-		query += " ORDER BY FTS_DOC_ID"
-	}
-	sum := newSummer(r.format)
-	err := eachRow(ctx, part.From, query, nil, func(row []sql.RawBytes) error {
-		if !r.format.live {
-			sum.add(row)
+func (r *reader) read(ctx context.Context, part Part, sum *Checksum) error {
+	summed := newSummer(r.format)
+	err := eachRow(ctx, part.From, r.format.selectPart(part), nil, func(row []sql.RawBytes) error {
+		if sum != nil {
+			summed.add(row)
+			*sum = summed.Checksum
 		}
 		return r.add(ctx, row)
 	})
-	if err == nil {
-		err = r.flush(ctx)
+	if err != nil {
+		return err
 	}
-	return sum.Checksum, err
+	return r.flush(ctx)
 }
 
 // add appends a row to the open batch. A long row gets its own batch with parameters, because the limit on a packet
@@ -141,10 +136,10 @@ func (r *reader) read(ctx context.Context, part Part) (Checksum, error) {
 func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 	// A statement can have a full batch and one more row, in which each byte is escaped.
 	limit := min(batchBytes, r.packet/4)
-	size, zone, inline := sizeOf(row), r.format.zoneOf(row), math.MaxInt
+	size, zone, inline := r.format.prepare(row), r.format.zoneOf(row), math.MaxInt
 	if size > limit {
 		inline = inlineBytes
-		if longest := len(slices.MaxFunc(row, func(a, b sql.RawBytes) int { return len(a) - len(b) })); longest > r.packet {
+		if longest := r.format.longest(row); longest > r.packet {
 			return TooLargeError{Bytes: longest, Limit: r.packet}
 		}
 	}
@@ -159,7 +154,8 @@ func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 		r.open.text = append(r.open.text, ',')
 	}
 	r.format.appendRow(r.open, row, inline)
-	if r.open.bytes += size; max(r.open.bytes, len(r.open.text)) >= limit || r.open.rows >= batchRows {
+	r.open.bytes += sizeOf(row)
+	if r.open.load += size; max(r.open.load, len(r.open.text)) >= limit || r.open.rows >= batchRows {
 		return r.flush(ctx)
 	}
 	return nil
@@ -195,14 +191,18 @@ func (c Copier) write(ctx context.Context, b *batch, packet int) error {
 
 // Sum reads a copy of a table from the target, and returns its checksum.
 func (c Copier) Sum(ctx context.Context, t Table, copied Name) (Checksum, error) {
-	format := newRowFormat(t)
-	return c.sum(ctx, c.Target.readerFor(format.selectCompared(copied)), format, copied)
+	t.Name = copied
+	format, err := newRowFormat(ctx, c.Target.large, t)
+	if err != nil {
+		return Checksum{}, err
+	}
+	return c.sum(ctx, c.Target.readerFor(format.selectAll()), format)
 }
 
-func (c Copier) sum(ctx context.Context, from Querier, format rowFormat, name Name) (Checksum, error) {
+func (c Copier) sum(ctx context.Context, from Querier, format *rowFormat) (Checksum, error) {
 	sum, unreported := newSummer(format), 0
-	err := eachRow(ctx, from, format.selectCompared(name), nil, func(row []sql.RawBytes) error {
-		sum.add(format.normalize(row))
+	err := eachRow(ctx, from, format.selectAll(), nil, func(row []sql.RawBytes) error {
+		sum.add(row)
 		if unreported += format.storedSize(row); unreported >= batchBytes {
 			c.Progress(int64(unreported))
 			unreported = 0

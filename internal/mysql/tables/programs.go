@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // Program is a trigger, view, procedure, function or event.
@@ -83,13 +84,33 @@ func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args .
 		return nil, err
 	}
 	for _, name := range names {
-		row, err := QueryRow(ctx, conn, "SHOW CREATE "+name[0]+" "+identifier.Quote(name[1]))
+		program, err := readProgram(ctx, conn, name[0], name[1])
 		if err != nil {
 			return nil, fmt.Errorf("read the definition of %s: %w", identifier.Quote(database, name[1]), err)
 		}
-		programs = append(programs, parseProgram(name[0], name[1], row))
+		programs = append(programs, program)
 	}
 	return programs, nil
+}
+
+func readProgram(ctx context.Context, conn *sql.Conn, kind, name string) (Program, error) {
+	show := "SHOW CREATE " + kind + " " + identifier.Quote(name)
+	row, err := QueryRow(ctx, conn, show)
+	if err != nil {
+		return Program{}, err
+	}
+	p := parseProgram(kind, name, row)
+	if isASCII(p.Create) && !strings.Contains(p.Create, "?") {
+		return p, nil
+	}
+	if err := Exec(ctx, conn, "SET character_set_results = binary"); err != nil {
+		return Program{}, err
+	}
+	if row, err = QueryRow(ctx, conn, show); err != nil {
+		return Program{}, err
+	}
+	p.Create = withIntroducedStrings(p.Create, parseProgram(kind, name, row).Create, lexer.ParseMode(p.Session))
+	return p, Exec(ctx, conn, "SET character_set_results = utf8mb4")
 }
 
 // Enable returns the statement that enables an event in the current database. Without the definer, the event would get
@@ -110,7 +131,7 @@ func parseProgram(kind, name string, row []string) Program {
 	case "EVENT":
 		p.Create, p.Session = row[3], session(row[1], row[5])+", time_zone = "+mysql.Quote(row[2])
 		if m := eventStatus.FindStringSubmatch(p.Create); m != nil {
-			p.Create, p.Enabled = m[1]+"DISABLE"+m[3], m[2] == "ENABLE"
+			p.Create, p.Enabled = sqldump.LoadableEvent(m[1]+"DISABLE"+m[3], row[1]), m[2] == "ENABLE"
 		}
 	default:
 		p.Create, p.Session = row[2], session(row[1], row[4])

@@ -159,6 +159,12 @@ func IsError(err error, numbers ...uint16) bool {
 	return ok && slices.Contains(numbers, answer.Number)
 }
 
+// isRefusal reports whether the server has answered with an error that waiting does not resolve.
+func isRefusal(err error) bool {
+	_, answered := errors.AsType[*mysql.MySQLError](err)
+	return answered && !IsLockConflict(err)
+}
+
 // IsLockConflict reports whether a statement was rolled back for a lock timeout or a deadlock, and may be repeated.
 func IsLockConflict(err error) bool {
 	const lockWaitTimeout, deadlock = 1205, 1213

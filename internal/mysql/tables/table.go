@@ -3,13 +3,16 @@
 package tables
 
 import (
+	"cmp"
 	"context"
+	"database/sql"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // Name is the name of a table.
@@ -22,8 +25,10 @@ func (n Name) String() string { return identifier.Quote(n.Database, n.Table) }
 type Table struct {
 	Name       Name
 	Definition Definition
-	// Statement is the output of SHOW CREATE TABLE.
-	Statement string
+	// Shown is the output of SHOW CREATE TABLE. Statement is the same with exact labels and defaults, except for the
+	// columns in Limits. Servers of different versions may have different Limits for the same table.
+	Shown, Statement string
+	Limits           []Limit
 	// DataBytes and IndexBytes are InnoDB's estimates.
 	DataBytes, IndexBytes int64
 
@@ -67,22 +72,39 @@ type column struct {
 	// name is quoted.
 	name string
 	kind kind
-	// generated is true for a stored generated column. Virtual columns are not listed.
-	generated bool
+	// dataType is a word such as "decimal", and columnType has the attributes too. charset is "binary" except for text.
+	dataType, columnType, charset string
+	// text is nil after Describe, except for a generated column.
+	text *columnText
+	// generated is true for a stored generated column, and virtual for any other generated one.
+	generated, virtual bool
 	// long is true for a string column whose values can exceed largeRow.
 	long bool
 }
 
-// Describe reads a table's definition, columns and size.
+// Describe reads a table's definition, columns and size. It writes nothing. Before MySQL 9.7, it may scan the table for
+// an ENUM or SET label that is printed with a question mark.
 func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
+	return describe(ctx, db, nil, name)
+}
+
+// DescribeOwn is Describe for a server of ours, on which it finds every label by means of a temporary table.
+func DescribeOwn(ctx context.Context, db *sql.DB, name Name) (Table, error) {
+	return describe(ctx, db, db, name)
+}
+
+func describe(ctx context.Context, db Querier, scratch *sql.DB, name Name) (Table, error) {
 	t := Table{Name: name}
 	created, err := QueryRow(ctx, db, "SHOW CREATE TABLE "+name.String())
 	if err == nil {
-		t.Statement = created[1]
-		t.Definition, err = ParseDefinition(created[1], name.Database)
+		t.Shown = created[1]
+		t.columns, err = readColumns(ctx, db, name, t.Shown)
 	}
 	if err == nil {
-		t.columns, err = readColumns(ctx, db, name)
+		err = t.recoverLiterals(ctx, db, scratch)
+	}
+	if err == nil {
+		t.Definition, err = ParseDefinition(t.Statement, name.Database)
 	}
 	if err == nil {
 		err = readSize(ctx, db, &t)
@@ -90,19 +112,30 @@ func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
 	if err != nil {
 		return Table{}, fmt.Errorf("read the definition of %s: %w", name, err)
 	}
+	for i, c := range t.columns { // an import holds the descriptions of all tables
+		if c.text.expression == nil {
+			t.columns[i].text = nil
+		}
+	}
 	return t, nil
 }
 
-func readColumns(ctx context.Context, db Querier, name Name) (columns []column, err error) {
-	rows, err := Query(ctx, db, `SELECT COLUMN_NAME, DATA_TYPE, EXTRA FROM information_schema.COLUMNS
+func readColumns(ctx context.Context, db Querier, name Name, statement string) (columns []column, err error) {
+	rows, err := Query(ctx, db, `SELECT COLUMN_NAME, DATA_TYPE, EXTRA, LEFT(COLUMN_TYPE, 20), CHARACTER_SET_NAME FROM information_schema.COLUMNS
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? ORDER BY ORDINAL_POSITION`, name.Database, name.Table)
+	elements, _, _ := splitElements(statement) // ParseDefinition reports an incomplete one
+	byName := map[string]string{}
+	for _, element := range elements {
+		byName[lexer.New(element, lexer.Mode{}).Next().Text] = element
+	}
 	for _, row := range rows {
-		if !strings.Contains(row[2], "VIRTUAL GENERATED") {
-			columns = append(columns, column{
-				name: identifier.Quote(row[0]), kind: kindOf(row[1]), generated: strings.Contains(row[2], "STORED GENERATED"),
-				long: slices.Contains([]string{"mediumblob", "mediumtext", "longblob", "longtext"}, row[1]),
-			})
-		}
+		quoted := identifier.Quote(row[0])
+		columns = append(columns, column{
+			name: quoted, kind: kindOf(row[1]), text: parseColumn(byName[quoted]),
+			dataType: row[1], columnType: row[3], charset: cmp.Or(row[4], "binary"),
+			generated: strings.Contains(row[2], "STORED GENERATED"), virtual: strings.Contains(row[2], "VIRTUAL GENERATED"),
+			long: slices.Contains([]string{"mediumblob", "mediumtext", "longblob", "longtext"}, row[1]),
+		})
 	}
 	return columns, err
 }

@@ -73,7 +73,7 @@ func (t Target) readerFor(query string) *sql.DB {
 	return t.DB
 }
 
-func (b *batch) isLarge() bool { return b.bytes > largeRow }
+func (b *batch) isLarge() bool { return b.load > largeRow }
 
 // fitsPieces reports whether the parts of a statement that the driver does not divide each fit into a piece: its text,
 // and its short parameters together.

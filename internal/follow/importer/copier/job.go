@@ -39,6 +39,8 @@ type job struct {
 	facts    check.Source
 	cluster  check.Cluster
 	findings task.ImportFindings
+	// limits are those that a logical copy finds in rows.
+	limits tables.Limits
 	// server is nil until it is started, and db is a pool for it.
 	server *tempserver.Server
 	db     tables.Target

@@ -15,6 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -84,7 +85,23 @@ func (j *job) copyContent(ctx context.Context, w *ddlWatch) (point outside.Point
 	if err := j.copyParts(ctx, w, snapshot.Sessions, parts); err != nil {
 		return point, err
 	}
+	j.reviewLimits(j.limits.List())
 	return snapshot.Point, errors.Join(j.analyze(ctx, s), j.createPrograms(ctx, s))
+}
+
+func (s *schema) limits() (all []tables.Limit) {
+	for _, t := range s.tables {
+		all = append(all, t.Limits...)
+	}
+	return all
+}
+
+func (j *job) reviewLimits(limits []tables.Limit) {
+	differences := make([]check.Difference, len(limits))
+	for i, l := range limits {
+		differences[i] = check.LogicalLimit(l.Table.Database, l.Table.Table, l.Column, string(l.Cause))
+	}
+	j.review(differences...)
 }
 
 // analyze keeps the cluster from planning queries with the statistics of tables that were still empty.
@@ -158,7 +175,8 @@ func (j *job) copyPart(ctx context.Context, conn *sql.Conn, part tables.Part) er
 	if err := tables.Exec(ctx, conn, "SAVEPOINT part"); err != nil {
 		return err
 	}
-	if err := (tables.Copier{Target: j.db, Throttle: func(context.Context) {}, Progress: j.Report.Add}).CopyPart(ctx, part); err != nil {
+	copier := tables.Copier{Target: j.db, Throttle: func(context.Context) {}, Progress: j.Report.Add, Limits: &j.limits}
+	if err := copier.CopyPart(ctx, part); err != nil {
 		return err
 	}
 	if err := tables.Exec(ctx, conn, "ROLLBACK TO part"); !tables.IsError(err, noSavepoint) {

@@ -128,6 +128,7 @@ func (j *job) refuse(object string, err error) error {
 }
 
 func (j *job) createTables(ctx context.Context, s schema) error {
+	j.reviewLimits(s.limits())
 	if err := tables.Exec(ctx, j.db, s.databases...); err != nil {
 		return fmt.Errorf("create the databases: %w", err)
 	}
@@ -144,7 +145,7 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 // other.
 func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
 	create := func(p program) error {
-		return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(p.database), p.Session, p.Create)
+		return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(p.database), p.OpenTable(), p.Session, p.Create)
 	}
 	created := func(p program) bool { return create(p) == nil }
 	left := slices.DeleteFunc(slices.Clone(s.programs), created)

@@ -1,0 +1,120 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package jsontypes
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+)
+
+// The letters of the types. Objects, arrays, booleans and null are typePlain, like strings: their text shows the rest.
+const (
+	typePlain     = 'p'
+	typeInteger   = 'i'
+	typeUnsigned  = 'u'
+	typeDouble    = 'f'
+	typeDecimal   = 'n'
+	typeDate      = 'd'
+	typeTime      = 't'
+	typeDateTime  = 'a'
+	typeTimestamp = 's'
+	typeOpaque    = 'b'
+
+	scalarCases = ` WHEN 'STRING' THEN 'p' WHEN 'INTEGER' THEN 'i' WHEN 'DOUBLE' THEN 'f' WHEN 'BOOLEAN' THEN 'p'` +
+		` WHEN 'NULL' THEN 'p' WHEN 'UNSIGNED INTEGER' THEN 'u' WHEN 'DECIMAL' THEN 'n' WHEN 'DATETIME' THEN 'a'` +
+		` WHEN 'TIMESTAMP' THEN 's' WHEN 'DATE' THEN 'd' WHEN 'TIME' THEN 't'`
+)
+
+// Query returns an expression for the types of the documents in a quoted column. It works on MySQL 5.7 and later, needs
+// only the SELECT privilege, and builds no copy of the document in the server. It is NULL for a document with more than
+// a million values, or with an object whose paths exceed a megabyte.
+//
+// The samples only affect the speed: a document is read faster if it has no paths besides the first maxPaths of theirs.
+func Query(column string, samples []string, maxPaths int) string {
+	if len(samples) == 0 {
+		return "IF(" + column + " IS NULL, NULL, " + walk(column) + ")"
+	}
+	root := &shape{}
+	for _, sample := range samples {
+		var document any
+		if json.Unmarshal([]byte(sample), &document) == nil {
+			root.add(document, 0, &maxPaths)
+		}
+	}
+	// Each container adds a space for each member, so all values were found if only the root lacks a space.
+	return "CASE WHEN " + column + " IS NULL THEN NULL WHEN LENGTH(@json_found := " + root.query(column, "$") +
+		") + 1 = 2 * LENGTH(@json_found := REPLACE(@json_found, ' ', '')) THEN @json_found ELSE " + walk(column) + " END"
+}
+
+// shape is the union of some documents. A field is nil if none of them has such a container here.
+type shape struct {
+	members  map[string]*shape
+	elements []*shape
+}
+
+func (s *shape) add(value any, depth int, room *int) {
+	const maxDepth = 8 // the server evaluates expressions recursively
+	if depth == maxDepth {
+		return
+	}
+	switch container := value.(type) {
+	case map[string]any:
+		s.addMembers(container, depth, room)
+	case []any:
+		s.elements = slices.Grow(s.elements, 1)
+		for ; len(s.elements) < len(container) && *room > 0; *room-- {
+			s.elements = append(s.elements, &shape{})
+		}
+		for i := range min(len(container), len(s.elements)) {
+			s.elements[i].add(container[i], depth+1, room)
+		}
+	}
+}
+
+func (s *shape) addMembers(object map[string]any, depth int, room *int) {
+	const maxKey = 64
+	if s.members == nil {
+		s.members = map[string]*shape{}
+	}
+	for _, key := range storedOrder(object) {
+		if s.members[key] == nil && *room > 0 && key != "" && len(key) <= maxKey {
+			s.members[key] = &shape{}
+			*room--
+		}
+		if member := s.members[key]; member != nil {
+			member.add(object[key], depth+1, room)
+		}
+	}
+}
+
+// storedOrder returns the keys in the order in which MySQL prints them.
+func storedOrder[V any](object map[string]V) []string {
+	return slices.SortedFunc(maps.Keys(object), func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
+}
+
+func (s *shape) query(column, path string) string {
+	at := fmt.Sprintf("(%s, _utf8mb4 x'%x')", column, path)
+	container := " THEN CONCAT_WS('', 'p', SPACE(JSON_LENGTH" + at + ")"
+	var b strings.Builder
+	b.WriteString("CASE CAST(JSON_TYPE(JSON_EXTRACT" + at + ") AS BINARY)")
+	if s.members != nil {
+		b.WriteString(" WHEN 'OBJECT'" + container)
+		for _, key := range storedOrder(s.members) {
+			quoted, _ := json.Marshal(key) //nolint:errchkjson // a string
+			b.WriteString(", " + s.members[key].query(column, path+"."+string(quoted)))
+		}
+		b.WriteString(")")
+	}
+	if s.elements != nil {
+		b.WriteString(" WHEN 'ARRAY'" + container)
+		for i, element := range s.elements {
+			b.WriteString(", " + element.query(column, fmt.Sprintf("%s[%d]", path, i)))
+		}
+		b.WriteString(")")
+	}
+	return b.String() + scalarCases + " END"
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package tables
+
+import (
+	"crypto/sha256"
+	"database/sql"
+	"encoding/binary"
+	"hash"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/jsontypes"
+)
+
+// Checksum identifies the rows of a table, in any order.
+type Checksum struct {
+	Rows int64
+	// Values covers the columns that are copied.
+	Values [2]uint64
+	// Generated covers the stored generated columns, which the target computes again.
+	Generated [2]uint64
+}
+
+// SameValues reports whether two tables have the same rows, apart from generated columns.
+func (c Checksum) SameValues(other Checksum) bool {
+	return c.Rows == other.Rows && c.Values == other.Values
+}
+
+// summer computes a Checksum. Sums, unlike XOR, count rows that occur twice.
+type summer struct {
+	Checksum
+
+	format  *rowFormat
+	row     []sql.RawBytes
+	hash    hash.Hash
+	scratch [sha256.Size]byte
+}
+
+func newSummer(f *rowFormat) *summer { return &summer{format: f, hash: sha256.New()} }
+
+func (s *summer) add(row []sql.RawBytes) {
+	row = s.canonical(row)
+	s.Rows++
+	s.hash.Reset()
+	s.addTo(&s.Values, row[:s.format.firstGenerated])
+	if generated := row[s.format.firstGenerated:len(s.format.compared)]; len(generated) > 0 {
+		s.addTo(&s.Generated, generated)
+	}
+	clear(row) // a large row must not outlive the next one
+}
+
+// canonical removes the differences between versions, and those that a copy has reported as a Limit.
+func (s *summer) canonical(row []sql.RawBytes) []sql.RawBytes {
+	s.row = append(s.row[:0], row...)
+	for _, fields := range [][]field{s.format.copied, s.format.generated} {
+		for i := range fields {
+			if c := &fields[i]; c.kind == kindJSON {
+				s.row[c.at], s.row[c.detail] = jsontypes.Canonical(row[c.at], row[c.detail])
+			} else {
+				s.row[c.at], _ = c.storable(row[c.at])
+			}
+		}
+	}
+	return s.row
+}
+
+func (s *summer) addTo(sum *[2]uint64, values []sql.RawBytes) {
+	for _, value := range values {
+		length := int64(len(value))
+		if value == nil {
+			length = -1
+		}
+		s.hash.Write(binary.AppendVarint(s.scratch[:0], length))
+		s.hash.Write(value)
+	}
+	digest := s.hash.Sum(s.scratch[:0])
+	sum[0] += binary.LittleEndian.Uint64(digest)
+	sum[1] += binary.LittleEndian.Uint64(digest[8:])
+}
