@@ -320,7 +320,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 		SourceUser: row["Source_User"].String, SourceUUID: row["Source_UUID"].String,
 		Receiver: Receiver(row["Replica_IO_Running"].String), Applier: row["Replica_SQL_Running"].String == "Yes",
 		Received: received, ReceiverErrno: errno, ReceiverError: withoutAttempt(row["Last_IO_Error"].String),
-		ApplierError: row["Last_SQL_Error"].String, LagSeconds: lag, Filtered: isFiltered(row),
+		ApplierError: WithoutCredentials(row["Last_SQL_Error"].String), LagSeconds: lag, Filtered: isFiltered(row),
 		AnyHostName: row["Source_SSL_Verify_Server_Cert"].String == "No",
 		// The rest of the state depends on terminology_use_previous.
 		WritingRelayLog: strings.HasPrefix(row["Replica_IO_State"].String, "Queueing "),

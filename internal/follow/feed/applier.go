@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
@@ -63,7 +64,7 @@ func (f *ApplierFailure) Record(rows [][]string, applied gtid.Set, now time.Time
 	if f.firstSeen.IsZero() {
 		f.firstSeen = now
 	}
-	f.message, f.applied, f.lastSeen = rows[0][0], applied, now
+	f.message, f.applied, f.lastSeen = mysql.WithoutCredentials(rows[0][0]), applied, now
 	f.transaction, _ = gtid.Parse(rows[0][1]) // empty if it is unknown
 }
 

@@ -47,6 +47,8 @@ type Config struct {
 	Supply func(context.Context, Follower)
 	// Admit, if not nil, is asked before each transaction, until it returns true. It must not block.
 	Admit func(*binlog.Transaction) bool
+	// NewEditor, if not nil, is called for each connection to the source. Without it, events pass unchanged.
+	NewEditor func() binlog.Editor
 }
 
 // Feed serves one source to one copy of its data; a new copy needs a new Feed. Its methods are safe for concurrent use.

@@ -31,6 +31,7 @@ type relay struct {
 	numbering   *Numbering
 	control     *sourceConn
 	dump        *binlog.Dump
+	copyBody    func(io.Writer) error
 	committed   *binlog.GTIDs
 	confirmedAt time.Time
 	// target is the observation that is compared with the follower's set when the dump reaches its position, and
@@ -57,12 +58,23 @@ func (w *follower) relay(ctx context.Context) error {
 			w.feed.locked(func() { w.state = Connecting })
 		}
 		group.Go(func() { cancel(r.watch(ctx)) })
+		err = r.copyAll(ctx)
+	}
+	cancel(err)
+	return context.Cause(ctx)
+}
+
+func (r *relay) copyAll(ctx context.Context) (err error) {
+	r.copyBody = r.dump.CopyBody
+	if newEditor := r.feed.config.NewEditor; newEditor != nil {
+		rewriter := binlog.NewRewriter(r.dump, newEditor())
+		defer rewriter.Close()
+		r.copyBody = rewriter.CopyBody
 	}
 	for err == nil {
 		err = r.step(ctx)
 	}
-	cancel(err)
-	return context.Cause(ctx)
+	return err
 }
 
 // open connects for statements first. While that connection lasts, the dump comes from the same process.
@@ -223,7 +235,7 @@ func (r *relay) transaction(ctx context.Context, tx *binlog.Transaction) error {
 	default:
 		r.setStreaming()
 		if err = r.awaitCommit(ctx, original); err == nil {
-			err = r.send(ctx, tx, r.dump.CopyBody)
+			err = r.send(ctx, tx, r.copyBody)
 		}
 	}
 	if err != nil {

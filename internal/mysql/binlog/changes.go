@@ -137,8 +137,9 @@ func (r *ChangeReader) readBody(kind eventType, b *body, visit Visitor) error {
 	return nil
 }
 
-// readPayload reads a compressed transaction. Its header is a list of fields, each with a type and a length.
-func (r *ChangeReader) readPayload(b *body, visit Visitor) (err error) {
+// openPayload makes plain read the events of a compressed transaction. Its header is a list of fields, each with a type
+// and a length.
+func (r *ChangeReader) openPayload(b *body) error {
 	const fieldEnd, fieldAlgorithm, algorithmZstd = 0, 2, 0
 	compressed := true
 	for field := b.lengthEncoded(); field != fieldEnd; field = b.lengthEncoded() {
@@ -153,8 +154,13 @@ func (r *ChangeReader) readPayload(b *body, visit Visitor) (err error) {
 	}
 	r.plain.Reset(b)
 	if compressed {
-		err = r.decompress(b)
+		return r.decompress(b)
 	}
+	return nil
+}
+
+func (r *ChangeReader) readPayload(b *body, visit Visitor) error {
+	err := r.openPayload(b)
 	for err == nil {
 		_, err = r.readEvent(r.plain, 0, visit)
 	}

@@ -180,32 +180,42 @@ const (
 	statusXID      = 17
 )
 
-// hasXID reports whether the status variables hold the XID under which the engine prepared a DDL statement. The server
-// writes the variables in a fixed order; an unknown one ends the search with false.
+// hasXID reports whether the status variables hold the XID under which the engine prepared a DDL statement.
 func hasXID(status []byte) bool {
-	c := cursor{data: status}
-	for len(c.data) > 0 && !c.short {
-		switch code := c.byte(); code {
-		case statusXID:
-			return true
-		case statusCatalog:
-			c.bytes(int(c.byte()) + 1) // and a zero
-		case statusTimeZone, statusCatalogN:
-			c.bytes(int(c.byte()))
-		case statusInvoker:
-			c.bytes(int(c.byte()))
-			c.bytes(int(c.byte()))
-		case statusSchemas:
-			c.schemas()
-		default:
-			size, known := statusSizes()[code]
-			if !known {
-				return false
-			}
-			c.bytes(size)
+	_, value := findStatus(status, statusXID)
+	return value != nil
+}
+
+// findStatus returns the offset and the value of a status variable. If it is missing, the value is nil, and the offset
+// follows the last known variable, because a reader cannot skip an unknown one.
+func findStatus(status []byte, code byte) (offset int, value []byte) {
+	for c := (cursor{data: status}); len(c.data) > 0 && c.skipStatus() && !c.short; {
+		end := len(status) - len(c.data)
+		if status[offset] == code {
+			return offset, status[offset+1 : end]
 		}
+		offset = end
 	}
-	return false
+	return offset, nil
+}
+
+// skipStatus skips a status variable, and reports whether it is known.
+func (c *cursor) skipStatus() bool {
+	sizes := [...]byte{0: 4, 1: 8, 3: 4, 4: 6, 7: 2, 8: 2, 9: 8, 10: 4, 13: 3, 16: 1, statusXID: 8, 18: 2, 19: 1, 20: 1}
+	switch code := c.byte(); code {
+	case statusCatalog:
+		c.bytes(int(c.byte()) + 1) // and a zero
+	case statusTimeZone, statusCatalogN:
+		c.bytes(int(c.byte()))
+	case statusInvoker:
+		c.bytes(int(c.byte()))
+		c.bytes(int(c.byte()))
+	case statusSchemas:
+		c.schemas()
+	default:
+		return int(code) < len(sizes) && len(c.bytes(int(sizes[code]))) > 0
+	}
+	return true
 }
 
 // schemas skips a list of zero-terminated names.
@@ -220,11 +230,6 @@ func (c *cursor) schemas() {
 			continue
 		}
 	}
-}
-
-// statusSizes returns the sizes of the fixed-length status variables by code.
-func statusSizes() map[byte]int {
-	return map[byte]int{0: 4, 1: 8, 3: 4, 4: 6, 7: 2, 8: 2, 9: 8, 10: 4, 13: 3, 16: 1, 18: 2, 19: 1, 20: 1}
 }
 
 type statementClass int

@@ -103,7 +103,7 @@ func (p *parser) tableOption(t lexer.Token) string {
 		p.state = inOther // in a query, engine = 'MyISAM' is a comparison
 	case p.depth != p.optionDepth, p.beforeLast.Is("CHANGE", "COLUMN"): // a column named engine
 	case p.last.Is("ENGINE"):
-		return engineFor(t)
+		return EngineFor(t)
 	case p.last.Is("ROW_FORMAT") && t.Is("FIXED"):
 		return "DYNAMIC" // InnoDB rejects FIXED
 	}
@@ -117,7 +117,7 @@ func (p *parser) assignment(t lexer.Token) string {
 	case p.depth == 0 && t.Is(","):
 		p.state = atVariable
 	case p.position == 1 && oneOf(p.subject, "default_storage_engine", "default_tmp_storage_engine"):
-		return engineFor(t)
+		return EngineFor(t)
 	}
 	return ""
 }
@@ -132,9 +132,9 @@ func (p *parser) variable(t lexer.Token) {
 	}
 }
 
-// engineFor replaces the engines that store their own rows. As InnoDB, a MERGE, FEDERATED or BLACKHOLE table would
-// return other rows than before.
-func engineFor(t lexer.Token) string {
+// EngineFor returns InnoDB for the other engines that store their own rows, and otherwise "". As InnoDB, a MERGE,
+// FEDERATED or BLACKHOLE table would return other rows than before.
+func EngineFor(t lexer.Token) string {
 	if oneOf(t.Unquoted(), "MyISAM", "MEMORY", "HEAP", "ARCHIVE", "CSV") {
 		return "InnoDB"
 	}

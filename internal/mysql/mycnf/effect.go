@@ -133,6 +133,9 @@ func OverrideFlags() []string {
 	return formatFlags(out)
 }
 
+// AnsweringDefaults returns the recorded variables that change the answers to queries, with their defaults.
+func AnsweringDefaults() map[string]string { return pairs(answering) }
+
 // AnswerDifferences returns, as NAME=VALUE, the recorded variables that a cluster with the configured ones would have
 // to change to answer queries as the source did.
 func AnswerDifferences(source, configured map[string]string) []string {

@@ -41,6 +41,8 @@ type Options struct {
 	Privileges string
 	// Flags follow the defaults, which enable row binlogs without GTIDs.
 	Flags []string
+	// Env has further environment variables, such as TZ.
+	Env []string
 }
 
 // WithGTIDs returns the flags that enable GTIDs, and further ones.
@@ -76,10 +78,12 @@ func Start(t *testing.T, o Options) *Server {
 	if out, err := mysqld.Command(t.Context(), o.Bin, slices.Concat(flags, fixed, []string{"--initialize-insecure"})...).CombinedOutput(); err != nil {
 		t.Fatalf("initialize the source: %v\n%s", err, out)
 	}
-	s.run(t, mysqld.Command(context.WithoutCancel(t.Context()), o.Bin, slices.Concat(flags, []string{
+	cmd := mysqld.Command(context.WithoutCancel(t.Context()), o.Bin, slices.Concat(flags, []string{
 		"--server-id=1", "--socket=" + s.Socket, "--port=" + strconv.Itoa(s.Port), "--bind-address=" + s.Host, "--loose-mysqlx=OFF",
 		"--log-bin=binlog", "--skip-name-resolve", "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=2", "--event-scheduler=ON",
-	}, o.Flags)...))
+	}, o.Flags)...)
+	cmd.Env = append(cmd.Environ(), o.Env...)
+	s.run(t, cmd)
 	s.Exec(t, "CREATE USER "+User+" IDENTIFIED BY ?; GRANT "+cmp.Or(o.Privileges, "ALL")+" ON *.* TO "+User, Password)
 	return s
 }

@@ -112,8 +112,7 @@ func (t Target) record(a Account) Record {
 // Statement is one change. Its Summary has no credential.
 type Statement struct{ Summary, Text string }
 
-// Changes returns the statements that turn the recorded accounts into the current ones. They may be repeated. An
-// account that no longer exists is locked, because it may be a definer.
+// Changes returns the statements that turn the recorded accounts into the current ones. They may be repeated.
 func (t Target) Changes(recorded []Record, current []Account) []Statement {
 	before := map[string]Record{}
 	for _, r := range recorded {
@@ -134,7 +133,7 @@ func (t Target) Changes(recorded []Record, current []Account) []Statement {
 	}
 	for _, r := range recorded {
 		if _, dropped := before[r.Name]; dropped {
-			rest = append(rest, "ALTER USER IF EXISTS "+r.Name+" ACCOUNT LOCK")
+			rest = append(rest, retire(r, current))
 		}
 	}
 	for _, text := range rest {
@@ -143,10 +142,22 @@ func (t Target) Changes(recorded []Record, current []Account) []Statement {
 	return logins
 }
 
-// regrant revokes only if it must, because the account's clients may already be connected.
+// retire locks an account that no longer exists, because it may be a definer. It drops one whose user remains with
+// another host, because that user's clients could otherwise match the locked account.
+func retire(r Record, current []Account) string {
+	if slices.ContainsFunc(current, func(a Account) bool { return strings.HasPrefix(r.Name, identifier.Quote(a.User)+"@") }) {
+		return "DROP USER IF EXISTS " + r.Name
+	}
+	return "ALTER USER IF EXISTS " + r.Name + " ACCOUNT LOCK"
+}
+
+// regrant revokes only if it must, because the account's clients may already be connected. It always repeats the
+// grants on routines, which the cluster has lost if the source has dropped a routine and created it again.
 func regrant(old, now Record) (statements []string) {
 	if slices.Equal(old.Grants, now.Grants) {
-		return nil
+		return slices.DeleteFunc(now.Grants, func(line string) bool {
+			return !strings.Contains(line, " ON PROCEDURE ") && !strings.Contains(line, " ON FUNCTION ") && !strings.Contains(line, " ON LIBRARY ")
+		})
 	}
 	if slices.ContainsFunc(old.Grants, func(line string) bool { return !isCovered(line, now.Grants) }) {
 		statements = []string{"REVOKE ALL PRIVILEGES, GRANT OPTION FROM " + now.Name}

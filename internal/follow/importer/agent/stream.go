@@ -14,11 +14,15 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/convert"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
@@ -31,6 +35,8 @@ type stream struct {
 	source    *outside.Server
 	primary   *source.Tracker
 	numbering *feed.Numbering
+	// zones are the cluster's names for the source's time zones.
+	zones check.Zones
 
 	mu  sync.Mutex
 	lag feed.LagMeter
@@ -59,6 +65,9 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 	if s.numbering = numberingOf(origin, status.Checkpoints); s.numbering != nil {
 		config.Numbering, config.Source.UUID = s.numbering, origin.SourceUUID
 	}
+	if config.NewEditor, err = s.prepareEditor(ctx, origin); err != nil {
+		return err
+	}
 	if s.Feed, err = feed.New(config); err != nil {
 		return lastingError{err}
 	}
@@ -81,6 +90,23 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 		}
 	})
 	return nil
+}
+
+// prepareEditor measures the zones again, because the address may now reach another server than the one that was copied.
+func (s *stream) prepareEditor(ctx context.Context, origin imported.Origin) (func() binlog.Editor, error) {
+	clocks, err := s.source.Clocks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	s.zones = clocks.Zones(origin.SystemZone)
+	row, err := tables.QueryRow(ctx, s.primary.Pool(), "SELECT @@version")
+	if err != nil {
+		return nil, fmt.Errorf("waiting for the primary: %w", err)
+	}
+	own, err := version.ParseMySQL(row[0])
+	return func() binlog.Editor {
+		return &convert.Editor{Cluster: own, SystemZone: s.zones.System, DefaultZone: s.zones.Default}
+	}, err
 }
 
 // numberingOf returns nil for a source with GTIDs.

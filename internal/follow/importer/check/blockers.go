@@ -95,7 +95,10 @@ func accountBlockers(s Source, c Cluster) (f findings) {
 			"another spec.bootstrap.initdb.owner (--owner)", c.Owner)
 	remedy := `set mysql_native_password: "ON" in spec.mysql.config`
 	if c.Version.Compare(version.MySQL{Major: 9}) >= 0 {
-		remedy = "change them to caching_sha2_password on the source, or import into MySQL 8.4 and " + remedy
+		remedy = "recreate the cluster with MySQL 8.4, and " + remedy
+		if s.Version.Major >= 8 { // MySQL 5.7 lacks that plugin
+			remedy = "change them to caching_sha2_password on the source, or " + remedy
+		}
 	}
 	f.addFor(s.logins(func(a accounts.Account) bool {
 		return a.Plugin == accounts.NativePlugin && !c.Accounts().NativePlugin && a.User != "root"

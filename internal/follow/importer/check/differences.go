@@ -31,6 +31,11 @@ func (d Difference) AcceptedBy(list []string) bool {
 	return slices.Contains(list, d.Name())
 }
 
+// Differences returns those that follow from the source's time zones and XA transactions.
+func Differences(s Source, c Cluster) []Difference {
+	return append(zoneDifferences(s, c), s.XA.Differences()...)
+}
+
 // Review returns a warning for the differences that the user has accepted, and a blocker for the others.
 func (c Cluster) Review(differences ...Difference) (blockers, warnings []string) {
 	type group struct {

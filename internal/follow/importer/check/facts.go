@@ -41,6 +41,10 @@ type Source struct {
 	EnabledEvents bool
 	// PlainClients are the users that are connected without TLS.
 	PlainClients []string
+	Clocks       Clocks
+	// ZonedColumns are the database, table and name of each generated column that may depend on the time zone.
+	ZonedColumns [][]string
+	XA           XA
 }
 
 // Table is a base table.

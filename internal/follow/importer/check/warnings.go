@@ -3,8 +3,6 @@
 package check
 
 import (
-	"cmp"
-	"fmt"
 	"slices"
 	"strings"
 
@@ -36,10 +34,9 @@ func Warnings(s Source, c Cluster) []string {
 		f.addIf(len(s.PlainClients) == 0 && !s.On("require_secure_transport"),
 			"unlike the source, the cluster requires TLS; if a client cannot use it, set spec.tls.required to false")
 	}
-	differences := settingDifferences(s, c)
-	f.addIf(len(differences) > 0, "statements may behave differently; for the source's behavior, set %s in spec.mysql.config",
-		strings.Join(differences, ", "))
-	return append(f, accountWarnings(s)...)
+	f.addFor(zonedNames(s), "generated columns depend on the session's time zone, and MySQL computes them again (%s); they may differ "+
+		"if a client writes with another time_zone than the default")
+	return slices.Concat(f, settingWarnings(s, c), s.XA.warnings(), accountWarnings(s))
 }
 
 func accountWarnings(s Source) (f findings) {
@@ -60,35 +57,4 @@ func accountWarnings(s Source) (f findings) {
 		return slices.ContainsFunc(s.Accounts, func(a accounts.Account) bool { return a.String() == name })
 	}), "views or stored programs will fail, because the cluster does not get their definers (%s); change the definers on the source")
 	return f
-}
-
-func settingDifferences(s Source, c Cluster) (differences []string) {
-	const strict = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
-	zone := s.Variables["time_zone"]
-	if system := s.Variables["system_time_zone"]; zone == "SYSTEM" && system != "UTC" {
-		zone = "<the region of " + system + ", such as Europe/Paris>"
-	}
-	normal := strings.NewReplacer("+00:00", "UTC", "SYSTEM", "UTC", "UTF8MB3", "UTF8")
-	for _, v := range []struct{ name, standard, source string }{
-		{"sql_mode", strict, s.Variables["sql_mode"]},
-		{"character_set_server", "utf8mb4", s.Variables["character_set_server"]},
-		{"collation_server", "utf8mb4_0900_ai_ci", s.Variables["collation_server"]},
-		{"transaction_isolation", "REPEATABLE-READ", cmp.Or(s.Variables["transaction_isolation"], s.Variables["tx_isolation"])},
-		{"default_time_zone", "UTC", zone},
-		{"activate_all_roles_on_login", "OFF", cmp.Or(s.Variables["activate_all_roles_on_login"], "OFF")},
-		{"explicit_defaults_for_timestamp", "ON", s.Variables["explicit_defaults_for_timestamp"]},
-		{"group_concat_max_len", "1024", s.Variables["group_concat_max_len"]},
-		{"auto_increment_increment", "1", s.Variables["auto_increment_increment"]},
-		{"auto_increment_offset", "1", s.Variables["auto_increment_offset"]},
-		{"mandatory_roles", "", s.Variables["mandatory_roles"]},
-	} {
-		if normal.Replace(strings.ToUpper(c.setting(v.name, v.standard))) != normal.Replace(strings.ToUpper(v.source)) {
-			differences = append(differences, fmt.Sprintf("%s: %q", v.name, v.source))
-		}
-	}
-	const packet, standardPacket = "max_allowed_packet", 64 << 20
-	if s.number(packet) > standardPacket && c.setting(packet, "") == "" {
-		differences = append(differences, fmt.Sprintf("%s: %q", packet, s.Variables[packet]))
-	}
-	return differences
 }

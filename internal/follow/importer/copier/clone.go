@@ -35,7 +35,7 @@ func (j *job) clone(ctx context.Context) (origin imported.Origin, err error) {
 		return origin, err
 	}
 	if err = j.start(ctx); err == nil {
-		err = errors.Join(j.disableEvents(ctx), j.clearSystemTables(ctx), j.db.Close())
+		err = errors.Join(j.disableEvents(ctx), j.loadZones(ctx), j.moveEvents(ctx), j.clearSystemTables(ctx), j.db.Close())
 	}
 	// The restart unloads the source's plugins, which an instance would need in order to clone this server.
 	if err == nil {
@@ -95,12 +95,25 @@ func (j *job) installPlugins(ctx context.Context) error {
 
 // disableEvents leaves it to the cutover to enable them. One that the source runs meanwhile would otherwise run twice.
 func (j *job) disableEvents(ctx context.Context) error {
+	return j.eachEvent(ctx, func(database string, event tables.Program) error {
+		event.Enabled = false
+		return imported.SetEvent(ctx, j.db.DB, database, event)
+	})
+}
+
+// moveEvents follows disableEvents, after which the server remembers the zones that loadZones removes from the tables.
+func (j *job) moveEvents(ctx context.Context) error {
+	return j.eachEvent(ctx, func(database string, event tables.Program) error {
+		return imported.MoveEvent(ctx, j.db.DB, database, event, j.zones.System)
+	})
+}
+
+func (j *job) eachEvent(ctx context.Context, change func(database string, event tables.Program) error) error {
 	databases, err := outside.Column(ctx, j.db, `SELECT DISTINCT EVENT_SCHEMA FROM information_schema.EVENTS`)
 	for _, database := range databases {
 		events, failed := outside.Events(ctx, j.db.DB, database)
 		for _, event := range events {
-			event.Enabled = false
-			failed = errors.Join(failed, imported.SetEvent(ctx, j.db.DB, database, event))
+			failed = errors.Join(failed, change(database, event))
 		}
 		err = errors.Join(err, failed)
 	}

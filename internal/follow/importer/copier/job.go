@@ -38,6 +38,7 @@ type job struct {
 	source   *outside.Server
 	facts    check.Source
 	cluster  check.Cluster
+	zones    check.Zones
 	findings task.ImportFindings
 	// limits are those that a logical copy finds in rows.
 	limits tables.Limits
@@ -133,6 +134,8 @@ func (j *job) check(ctx context.Context) error {
 	if len(j.findings.Blockers) == 0 {
 		j.findings.Blockers, j.findings.Warnings = check.Blockers(j.facts, j.cluster), check.Warnings(j.facts, j.cluster)
 		j.findings.Method, _ = check.Method(j.facts, j.cluster)
+		j.zones = j.cluster.Zones(j.facts)
+		j.review(check.Differences(j.facts, j.cluster)...)
 	}
 	return nil
 }
@@ -170,6 +173,10 @@ func (j *job) copy(ctx context.Context) error {
 		j.publish()
 	}
 	origin, err := j.copyLogically(ctx)
+	if err == nil && j.facts.XA.Differences() == nil { // a client may have begun to use XA after the check
+		j.facts.XA, err = j.source.XA(ctx)
+		j.review(j.facts.XA.Differences()...)
+	}
 	if err != nil || len(j.findings.Blockers) > 0 {
 		return err
 	}
@@ -180,6 +187,7 @@ func (j *job) copy(ctx context.Context) error {
 func (j *job) finish(ctx context.Context, origin imported.Origin) error {
 	target := j.cluster.Accounts()
 	origin.Accounts, origin.RunsEvents = target.Records(j.facts.Accounts), j.facts.On("event_scheduler")
+	origin.SystemZone = j.zones.System
 	warnings, err := imported.ApplyAccounts(ctx, j.db.DB, target.Changes(nil, j.facts.Accounts))
 	if err != nil {
 		return err

@@ -123,7 +123,8 @@ func (j *job) refuse(object string, err error) error {
 		remedy = "InnoDB cannot number rows within groups; let the application assign these numbers, and import from a " +
 			"replica that has the table without AUTO_INCREMENT"
 	}
-	j.findings.Blockers = append(j.findings.Blockers, fmt.Sprintf("MySQL %s refuses %s (%v); %s", j.cluster.Version, object, err, remedy))
+	j.findings.Blockers = append(j.findings.Blockers, fmt.Sprintf("MySQL %s refuses %s (%s); %s", j.cluster.Version, object,
+		mysql.WithoutCredentials(err.Error()), remedy))
 	return nil
 }
 
@@ -145,7 +146,8 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 // other.
 func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
 	create := func(p program) error {
-		return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(p.database), p.OpenTable(), p.Session, p.Create)
+		session := imported.InZone(p.Program, j.zones.System).Session
+		return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(p.database), p.OpenTable(), session, p.Create)
 	}
 	created := func(p program) bool { return create(p) == nil }
 	left := slices.DeleteFunc(slices.Clone(s.programs), created)

@@ -3,7 +3,6 @@
 package copier
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"os"
@@ -14,10 +13,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
-	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
@@ -33,12 +30,10 @@ func (j *job) startEmpty(ctx context.Context) error {
 	if err := j.initialize(ctx); err != nil {
 		return err
 	}
-	zones, err := timezone.Statements()
-	if err != nil {
+	if err := j.loadZones(ctx); err != nil {
 		return err
 	}
-	zone := mysql.SetTimeZone(cmp.Or(j.Task.Cluster.Variables[mycnf.TimeZone], "SYSTEM"))
-	statements := slices.Concat([]string{"ALTER INSTANCE DISABLE INNODB REDO_LOG"}, zones, []string{zone})
+	statements := []string{"ALTER INSTANCE DISABLE INNODB REDO_LOG"}
 	if j.source.Version.Major == 5 {
 		// MySQL 5.7 omits its default from SHOW CREATE.
 		statements = append(statements, "SET GLOBAL default_collation_for_utf8mb4 = utf8mb4_general_ci")

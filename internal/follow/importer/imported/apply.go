@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
@@ -81,7 +82,7 @@ func SetEvent(ctx context.Context, db *sql.DB, database string, event tables.Pro
 	if !event.Enabled {
 		statement = strings.TrimSuffix(statement, "ENABLE") + "DISABLE"
 	}
-	if err := InSession(ctx, db, "USE "+identifier.Quote(database), event.Session, statement); err != nil {
+	if err := InSession(ctx, db, "USE "+identifier.Quote(database), InZone(event, timezone.System).Session, statement); err != nil {
 		return fmt.Errorf("set the state of event %s: %w", tables.Name{Database: database, Table: event.Name}, err)
 	}
 	return nil

@@ -24,6 +24,8 @@ type Origin struct {
 	// NumberingUUID and Checkpoint are set for a source without GTIDs.
 	NumberingUUID string `json:"numberingUUID,omitempty"`
 	Checkpoint    string `json:"checkpoint,omitempty"`
+	// SystemZone is the cluster's name for the source's time zone SYSTEM. Release 0.4.0 did not store it.
+	SystemZone string `json:"systemZone,omitempty"`
 	// RunsEvents is true if the source's event scheduler was on. The fence may stop it.
 	RunsEvents bool              `json:"runsEvents,omitempty"`
 	Accounts   []accounts.Record `json:"accounts,omitempty"`

@@ -33,6 +33,10 @@ func (s *Server) Accounts(ctx context.Context) (list []accounts.Account, _ error
 	if err != nil {
 		return nil, fmt.Errorf("list the source's roles: %w", err)
 	}
+	columns, err := s.grantedColumns(ctx)
+	if err != nil {
+		return nil, fmt.Errorf("list the source's column privileges: %w", err)
+	}
 	rows, err := tables.Query(ctx, s.DB, listAccounts)
 	if err != nil {
 		return nil, fmt.Errorf("list the source's accounts: %w", err)
@@ -46,7 +50,7 @@ func (s *Server) Accounts(ctx context.Context) (list []accounts.Account, _ error
 			Options: row[6], Roles: roles[accounts.Name(row[0], row[1])],
 		}
 		if a.Grants, err = Column(ctx, s.DB, "SHOW GRANTS FOR "+a.String()); err == nil {
-			list = append(list, a.WithoutLoginOf(s.Login.User))
+			list = append(list, a.WithQuotedGrants(columns[a.String()]).WithoutLoginOf(s.Login.User))
 		} else if !tables.IsError(err, notLoaded) {
 			return nil, fmt.Errorf("read the grants of %s: %w", a, err)
 		}
@@ -66,4 +70,14 @@ func (s *Server) roles(ctx context.Context) (map[string][]accounts.Role, error) 
 		}
 	}
 	return roles, err
+}
+
+func (s *Server) grantedColumns(ctx context.Context) (map[string][]string, error) {
+	rows, err := tables.Query(ctx, s.DB, "SELECT User, Host, Column_name FROM mysql.columns_priv")
+	columns := map[string][]string{}
+	for _, row := range rows {
+		holder := accounts.Name(row[0], row[1])
+		columns[holder] = append(columns[holder], row[2])
+	}
+	return columns, err
 }

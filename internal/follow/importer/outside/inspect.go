@@ -123,10 +123,13 @@ func (s *Server) inspectObjects(ctx context.Context, f *check.Source) error {
 		}
 	}
 	f.Definers = slices.Compact(slices.Sorted(slices.Values(f.Definers)))
-	var further [3]error
+	var further [6]error
 	f.Databases, further[0] = s.Databases(ctx)
 	f.Tables, further[1] = s.Tables(ctx)
 	f.Accounts, further[2] = s.Accounts(ctx)
+	f.Clocks, further[3] = s.Clocks(ctx)
+	f.ZonedColumns, further[4] = s.zonedColumns(ctx)
+	f.XA, further[5] = s.XA(ctx)
 	return errors.Join(append(errs, further[:]...)...)
 }
 

@@ -97,7 +97,7 @@ type Snapshot struct {
 	Sessions []*sql.Conn
 	// Locked reads the other tables, whose writers wait until it is discarded.
 	Locked *sql.Conn
-	// PreparedXA is true if rows before the Point are not visible yet.
+	// PreparedXA is true if rows before the Point are not visible yet. It means nothing if check.XA is Hidden.
 	PreparedXA bool
 }
 
@@ -171,6 +171,17 @@ func (s *Server) begin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot,
 			err = fmt.Errorf("%w; if this persists, import from a replica that has all tables in InnoDB", err)
 		}
 	}
+	if err != nil {
+		return err
+	}
+	return s.pin(ctx, brief, snapshot)
+}
+
+// pin runs under the locks. They do not stop the commit of a detached XA transaction, so a question after the start
+// would miss one that has committed between the start and the Point. A table lock does not stop XA PREPARE for other
+// tables either.
+func (s *Server) pin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot) error {
+	err := snapshot.findXA(ctx, brief)
 	for _, conn := range snapshot.Sessions {
 		if err == nil {
 			err = tables.Exec(ctx, conn, startSnapshot)
@@ -180,7 +191,7 @@ func (s *Server) begin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot,
 		snapshot.Point, err = s.Point(ctx, brief)
 	}
 	if err == nil {
-		snapshot.PreparedXA, err = HasPreparedXA(ctx, brief)
+		err = snapshot.findXA(ctx, brief)
 	}
 	return err
 }
@@ -217,14 +228,4 @@ func acquire(ctx context.Context, conn *sql.Conn, statement string) error {
 		return fmt.Errorf("%w: a long transaction or statement prevents a brief lock; end it (%w)", ErrBusy, err)
 	}
 	return err
-}
-
-// HasPreparedXA reports whether an XA transaction is prepared. It is false if the account may not ask.
-func HasPreparedXA(ctx context.Context, db tables.Querier) (bool, error) {
-	const denied, failed = 1227, 1401
-	rows, err := tables.Query(ctx, db, "XA RECOVER")
-	if tables.IsError(err, denied, failed) {
-		return false, nil
-	}
-	return len(rows) > 0, err
 }
