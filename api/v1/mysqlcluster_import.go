@@ -22,6 +22,16 @@ type ImportSpec struct {
 	// +optional
 	Threads int32 `json:"threads,omitempty"`
 
+	// acceptDifferences names the objects that are imported although the check has found that their copy will differ.
+	// Each such blocker gives the name, such as shop.orders.note. shop.orders.* and shop.* cover a table's columns and a
+	// database's objects.
+	// +listType=set
+	// +kubebuilder:validation:MaxItems=128
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=200
+	// +optional
+	AcceptDifferences []string `json:"acceptDifferences,omitempty"`
+
 	// phase is how far the import may go. Check only examines the source. Follow (the default) also copies, follows and
 	// verifies it. Cutover then makes the source read-only and opens the cluster for writes.
 	// +optional
