@@ -28,8 +28,8 @@ const (
 	ReasonImportStalled Reason = "ImportStalled"
 	// ReasonComparingTables means that the tables are being compared with the source's.
 	ReasonComparingTables Reason = "ComparingTables"
-	// ReasonTablesDiffer means that a table differs from the source's, which prevents the cutover. See
-	// status.import.verification.mismatches.
+	// ReasonTablesDiffer means that an object differs from the source's and cannot be copied again, which prevents the
+	// cutover. See status.import.verification.mismatches.
 	ReasonTablesDiffer Reason = "TablesDiffer"
 	// ReasonReadyForCutover means that the cluster is verified and current. Set spec.import.phase to Cutover.
 	ReasonReadyForCutover Reason = "ReadyForCutover"

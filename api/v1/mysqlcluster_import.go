@@ -237,21 +237,39 @@ type ImportVerification struct {
 	// +optional
 	LastTable string `json:"lastTable,omitempty"`
 
-	// mismatches are the tables that differ. They are compared again from time to time. The comparison of further tables
-	// waits while there are 20.
+	// pending are the tables that must be compared again, for example after DDL. With more than 256, all tables are.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=256
+	// +kubebuilder:validation:items:MaxLength=1024
+	// +optional
+	Pending []string `json:"pending,omitempty"`
+
+	// position is the place in the source's binlogs, as FILE:OFFSET, up to which DDL has been taken into account.
+	// +kubebuilder:validation:MaxLength=640
+	// +optional
+	Position string `json:"position,omitempty"`
+
+	// repairs are the last 20 objects that differed, and were copied again.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=20
+	// +optional
+	Repairs []ImportMismatch `json:"repairs,omitempty"`
+
+	// mismatches are the tables, views and stored programs that differ. The comparison of further tables waits while
+	// there are 20.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=20
 	// +optional
 	Mismatches []ImportMismatch `json:"mismatches,omitempty"`
 
-	// completionTime is when every table had been found equal.
+	// completionTime is when every table, view and stored program had been found equal. DDL removes it.
 	// +optional
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 }
 
-// ImportMismatch is a table that differs between a cluster and its source.
+// ImportMismatch is an object that differs between a cluster and its source.
 type ImportMismatch struct {
-	// table is the quoted name.
+	// table is the quoted name. That of another object than a table begins with its kind.
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Table string `json:"table,omitempty"`
@@ -260,6 +278,10 @@ type ImportMismatch struct {
 	// +kubebuilder:validation:MaxLength=1024
 	// +optional
 	Message string `json:"message,omitempty"`
+
+	// repairing is true while the operator copies the table again. Otherwise the message says what prevents that.
+	// +optional
+	Repairing bool `json:"repairing,omitempty"`
 }
 
 // ImportCutoverStatus is the state of one cutover.
@@ -307,4 +329,14 @@ func (s *MySQLClusterStatus) ImportStep() ImportStep {
 		return ""
 	}
 	return s.Import.Step
+}
+
+// Unrepairable returns the mismatches that need the user.
+func (v *ImportVerification) Unrepairable() (list []ImportMismatch) {
+	for _, m := range v.Mismatches {
+		if !m.Repairing {
+			list = append(list, m)
+		}
+	}
+	return list
 }

@@ -159,7 +159,7 @@ func (s session) verifyImport(ctx context.Context, c *mysqlv1.MySQLCluster, time
 
 func hasComparisonEnded(c *mysqlv1.MySQLCluster, request string) bool {
 	v, reason := verification(c), importReason(c)
-	differs := len(v.Mismatches) > 0 && (v.Compared >= v.Tables || reason == mysqlv1.ReasonTablesDiffer)
+	differs := len(v.Unrepairable()) > 0 && (v.Compared >= v.Tables || reason == mysqlv1.ReasonTablesDiffer)
 	return reason == mysqlv1.ReasonImportStalled || v.Request == request && (v.CompletionTime != nil || differs)
 }
 
@@ -178,7 +178,7 @@ func importProblem(c *mysqlv1.MySQLCluster) error {
 		}
 	}
 	reason := importReason(c)
-	if len(verification(c).Mismatches) > 0 {
+	if v := verification(c); len(v.Unrepairable()) > 0 {
 		reason = mysqlv1.ReasonTablesDiffer
 	}
 	if slices.Contains([]mysqlv1.Reason{

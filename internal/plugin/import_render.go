@@ -65,12 +65,16 @@ func renderImport(c *mysqlv1.MySQLCluster) string {
 		{"Lag:", importLag(status)},
 		{"Verification:", renderVerification(status.Verification)},
 	}, func(row []string) bool { return row[1] == "" })
-	var mismatches []string
-	for _, m := range verification(c).Mismatches {
-		mismatches = append(mismatches, m.Table+": "+m.Message)
-	}
 	return paragraphs(unobservedNotice(c), columns(rows), bullets("Blockers:", status.Blockers),
-		bullets("Warnings:", status.Warnings), bullets("Tables that differ:", mismatches), nextImportStep(c))
+		bullets("Warnings:", status.Warnings), bullets("Copied again:", mismatchLines(verification(c).Repairs)),
+		bullets("Tables that differ:", mismatchLines(verification(c).Mismatches)), nextImportStep(c))
+}
+
+func mismatchLines(list []mysqlv1.ImportMismatch) (lines []string) {
+	for _, m := range list {
+		lines = append(lines, m.Table+": "+m.Message)
+	}
+	return lines
 }
 
 func joinPresent(separator string, parts ...string) string {
@@ -115,7 +119,7 @@ func nextImportStep(c *mysqlv1.MySQLCluster) string {
 		mysqlv1.ReasonSourceRefused:   "Fix the blockers. The operator checks again automatically; to see the result" + report,
 		mysqlv1.ReasonSourceChecked:   "To copy and follow the source" + report + " --follow --watch",
 		mysqlv1.ReasonImportStalled:   "Fix the cause, and check again" + report,
-		mysqlv1.ReasonTablesDiffer:    "If the difference remains, delete the MySQLCluster and its PVCs, and import again. To check" + report + " --verify",
+		mysqlv1.ReasonTablesDiffer:    "Fix what prevents the repair, and compare again" + report + " --verify",
 		mysqlv1.ReasonReadyForCutover: "To make the source read-only and open the cluster for writes" + cutover,
 		mysqlv1.ReasonCutoverWaiting:  "The cutover starts automatically when it can. To withdraw it" + report + " --follow",
 		mysqlv1.ReasonCutoverAborted:  "Fix the cause, and retry" + cutover,

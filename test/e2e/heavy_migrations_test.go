@@ -48,7 +48,7 @@ func TestHeavyImportCutsOver(t *testing.T) {
 	}})
 	m := newImport(t, source, "heavy", env.Version)
 	m.c.Spec.Replicas = new(int32(2))
-	startGuard(t, m.c.Namespace)
+	g := startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
 		"-without", "ddl", "-think", "500ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
 	source.Exec(t, "CREATE DATABASE busy; GRANT ALL ON busy.* TO "+shopUser) // the shop has a table orders too
@@ -59,6 +59,10 @@ func TestHeavyImportCutsOver(t *testing.T) {
 			m.reaches(t, mysqlv1.ReasonBehindSource) // each step has its own timeout
 			m.reaches(t, mysqlv1.ReasonComparingTables)
 			m.follows(t, mysqlv1.ImportLogical)
+			m.survivesAdministration(t)
+			g.allow(isFailover)
+			m.repairsAcrossAFailover(t)
+			g.allow(nil)
 			m.setPhase(t, mysqlv1.ImportCutover)
 			m.reaches(t, mysqlv1.ReasonImportCompleted)
 		})

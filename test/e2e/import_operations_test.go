@@ -100,13 +100,3 @@ func TestImportBesideRouterAndHibernation(t *testing.T) {
 	m.reaches(t, mysqlv1.ReasonImportCompleted)
 	becomes(t, m.c, importTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 }
-
-func TestImportNamesAStatementThatTheClusterRefuses(t *testing.T) {
-	m := newImport(t, startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version)}), "one_instance", env.Version)
-	m.begin(t)
-	m.reaches(t, mysqlv1.ReasonReadyForCutover)
-	m.source.Exec(t, "CREATE TABLE shop.hits (n INT PRIMARY KEY) ENGINE = MyISAM")
-	if got := describeImport(m.reaches(t, mysqlv1.ReasonImportStalled)); !strings.Contains(got, "shop.hits") {
-		t.Errorf("the statement is missing from %s", got)
-	}
-}

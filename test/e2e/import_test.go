@@ -88,7 +88,7 @@ func TestImportFromManaged80HasAWayBack(t *testing.T) {
 	m.underLoad(t, func(load *framework.Load) {
 		m.restartsCopyAfterDDL(t)
 		m.follows(t, mysqlv1.ImportLogical)
-		m.findsChangedRow(t)
+		m.repairsChangedRow(t)
 		m.setPhase(t, mysqlv1.ImportCutover)
 		m.reaches(t, mysqlv1.ReasonCutoverWaiting)
 		must(t, load.Flows(t.Context()))
@@ -114,19 +114,6 @@ func (m *liveImport) restartsCopyAfterDDL(t *testing.T) {
 	if !strings.Contains(importedCondition(now).Message, "altered") {
 		t.Errorf("want CopyFailed for an altered table, got %s", describeImport(now))
 	}
-}
-
-func (m *liveImport) findsChangedRow(t *testing.T) {
-	t.Helper()
-	const change = "SET sql_log_bin = 0; UPDATE shop.orders SET price = price + ? WHERE id = 1"
-	m.source.Exec(t, change, 1)
-	mergePatch(t, m.c.DeepCopy(), fmt.Sprintf(`{"metadata":{"annotations":{%q:"again"}}}`, naming.AnnotationVerifyImport))
-	got := m.reaches(t, mysqlv1.ReasonTablesDiffer).Status.Import.Verification.Mismatches
-	if len(got) != 1 || !strings.Contains(got[0].Table, "orders") {
-		t.Errorf("the mismatches are %+v, want only shop.orders", got)
-	}
-	m.source.Exec(t, change, -1)
-	m.reaches(t, mysqlv1.ReasonReadyForCutover)
 }
 
 // replicatesBack runs the plugin's statements on the source, which must then get every write since the cutover.

@@ -853,6 +853,18 @@ spec:
                   import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
                   old server is retired.
                 properties:
+                  acceptDifferences:
+                    description: |-
+                      acceptDifferences names the objects that are imported although the check has found that their copy will differ.
+                      Each such blocker gives the name, such as shop.orders.note. shop.orders.* and shop.* cover a table's columns and a
+                      database's objects.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      type: string
+                    maxItems: 128
+                    type: array
+                    x-kubernetes-list-type: set
                   method:
                     description: method is how the data is copied. Auto (the default)
                       clones the source if it can, and otherwise copies rows.
@@ -4803,8 +4815,8 @@ spec:
                         format: int32
                         type: integer
                       completionTime:
-                        description: completionTime is when every table had been found
-                          equal.
+                        description: completionTime is when every table, view and
+                          stored program had been found equal. DDL removes it.
                         format: date-time
                         type: string
                       lastTable:
@@ -4814,18 +4826,64 @@ spec:
                         type: string
                       mismatches:
                         description: |-
-                          mismatches are the tables that differ. They are compared again from time to time. The comparison of further tables
-                          waits while there are 20.
+                          mismatches are the tables, views and stored programs that differ. The comparison of further tables waits while
+                          there are 20.
                         items:
-                          description: ImportMismatch is a table that differs between
+                          description: ImportMismatch is an object that differs between
                             a cluster and its source.
                           properties:
                             message:
                               description: message says what differs.
                               maxLength: 1024
                               type: string
+                            repairing:
+                              description: repairing is true while the operator copies
+                                the table again. Otherwise the message says what prevents
+                                that.
+                              type: boolean
                             table:
-                              description: table is the quoted name.
+                              description: table is the quoted name. That of another
+                                object than a table begins with its kind.
+                              maxLength: 1024
+                              type: string
+                          type: object
+                        maxItems: 20
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      pending:
+                        description: pending are the tables that must be compared
+                          again, for example after DDL. With more than 256, all tables
+                          are.
+                        items:
+                          maxLength: 1024
+                          type: string
+                        maxItems: 256
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      position:
+                        description: position is the place in the source's binlogs,
+                          as FILE:OFFSET, up to which DDL has been taken into account.
+                        maxLength: 640
+                        type: string
+                      repairs:
+                        description: repairs are the last 20 objects that differed,
+                          and were copied again.
+                        items:
+                          description: ImportMismatch is an object that differs between
+                            a cluster and its source.
+                          properties:
+                            message:
+                              description: message says what differs.
+                              maxLength: 1024
+                              type: string
+                            repairing:
+                              description: repairing is true while the operator copies
+                                the table again. Otherwise the message says what prevents
+                                that.
+                              type: boolean
+                            table:
+                              description: table is the quoted name. That of another
+                                object than a table begins with its kind.
                               maxLength: 1024
                               type: string
                           type: object

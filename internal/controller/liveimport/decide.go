@@ -70,7 +70,7 @@ func withoutProgress(status mysqlv1.MySQLClusterStatus) []any {
 	s, c := status.Import.DeepCopy(), conditionOf(status)
 	s.Progress, s.LagSeconds, s.Checkpoints = nil, nil, nil
 	if v := s.Verification; v != nil {
-		v.Tables, v.Compared, v.LastTable = 0, 0, ""
+		v.Tables, v.Compared, v.LastTable, v.Position, v.Pending = 0, 0, "", "", nil
 	}
 	return []any{s, c.Reason, c.ObservedGeneration}
 }

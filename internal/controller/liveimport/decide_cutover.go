@@ -5,15 +5,12 @@ package liveimport
 import (
 	"cmp"
 	"fmt"
-	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
-	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -65,34 +62,6 @@ func verifyRequest(c *mysqlv1.MySQLCluster) string {
 		return naming.ShortHash(request)
 	}
 	return request
-}
-
-func (t transition) followingState() (mysqlv1.Reason, string) {
-	r, v := t.Feed, cmp.Or(t.status.Verification, &mysqlv1.ImportVerification{})
-	switch {
-	case t.isStalled():
-		return mysqlv1.ReasonImportStalled, r.Problem
-	case len(v.Mismatches) > 0:
-		return mysqlv1.ReasonTablesDiffer, fmt.Sprintf("tables differ from the source's (%d); %s: %s; leave the source's "+
-			"tables as they are; stop any writes with sql_log_bin=0, delete the MySQLCluster and its PVCs, and import again",
-			len(v.Mismatches), v.Mismatches[0].Table, v.Mismatches[0].Message)
-	case r.LagSeconds == nil:
-		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, "catching up with the source")
-	case *r.LagSeconds >= control.MaxLag:
-		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, fmt.Sprintf("the cluster is %s behind the source", time.Duration(*r.LagSeconds)*time.Second))
-	case v.CompletionTime == nil || v.Request != verifyRequest(t.cluster):
-		return mysqlv1.ReasonComparingTables, cmp.Or(r.Problem, fmt.Sprintf("comparing the tables with the source's (%d done)", v.Compared))
-	case r.Problem != "":
-		return mysqlv1.ReasonBehindSource, r.Problem
-	}
-	return mysqlv1.ReasonReadyForCutover, fmt.Sprintf("every table (%d) equals the source's, and the cluster is current; to move "+
-		"the writes, set spec.import.phase to Cutover", v.Tables)
-}
-
-// isStalled is false while an instance is cloned, because a primary does not follow while it is the donor.
-func (t transition) isStalled() bool {
-	cloning := slices.ContainsFunc(t.cluster.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.State == string(planner.StateCloning) })
-	return t.Feed.Problem != "" && (!t.Feed.Temporary || t.Troubled > stallTimeout && !cloning)
 }
 
 func acceptsWrites(c *mysqlv1.MySQLCluster) bool {

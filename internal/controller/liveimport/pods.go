@@ -128,7 +128,7 @@ func (r *Reconciler) askFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster)
 	ha := cluster.Status.HA
 	request := control.Request{
 		Status: *cluster.Status.Import, ClusterUID: ha.ClusterUID, Verify: verifyRequest(cluster), WantsCutover: wantsCutover(cluster),
-		WithoutSource: r.troubled(cluster) > sourceTimeout, Paused: isPaused(cluster),
+		WithoutSource: r.troubled(cluster) > sourceTimeout, Paused: isPaused(cluster), AlmostFull: almostFull(cluster),
 		Primary: task.Instance{
 			Name: ha.Primary, Host: naming.InstanceHost(cluster.Namespace, cluster.Name, ha.Primary),
 			ManagerPort: naming.PortManager, MySQLPort: naming.PortMySQL,

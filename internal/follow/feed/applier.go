@@ -4,6 +4,7 @@ package feed
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"time"
 
@@ -13,9 +14,10 @@ import (
 )
 
 // applierFailures selects the errors of a follower's channel.
-const applierFailures = `SELECT LAST_ERROR_MESSAGE, APPLYING_TRANSACTION FROM performance_schema.replication_applier_status_by_worker
+const applierFailures = `SELECT LAST_ERROR_MESSAGE, APPLYING_TRANSACTION, LAST_ERROR_NUMBER
+	FROM performance_schema.replication_applier_status_by_worker
 	WHERE CHANNEL_NAME = '` + User + `' AND LAST_ERROR_NUMBER <> 0
-	UNION ALL SELECT LAST_ERROR_MESSAGE, '' FROM performance_schema.replication_applier_status_by_coordinator
+	UNION ALL SELECT LAST_ERROR_MESSAGE, '', LAST_ERROR_NUMBER FROM performance_schema.replication_applier_status_by_coordinator
 	WHERE CHANNEL_NAME = '` + User + `' AND LAST_ERROR_NUMBER <> 0`
 
 // applierTime selects the commit time of the oldest transaction that is being applied. MySQL 5.7 sends none.
@@ -51,9 +53,12 @@ const failureGrace = 30 * time.Second
 // ApplierFailure keeps the applier's error while the instance recreates the channel for its next attempt.
 type ApplierFailure struct {
 	message string
-	// transaction is empty if it is unknown. applied is what the cluster had when the error was last seen.
-	transaction, applied gtid.Set
-	firstSeen, lastSeen  time.Time
+	// Number is that of the error, and Transaction is empty if it is unknown.
+	Number      int
+	Transaction gtid.Set
+	// applied is what the cluster had when the error was last seen.
+	applied             gtid.Set
+	firstSeen, lastSeen time.Time
 }
 
 // Record takes Applier.Failures.
@@ -64,13 +69,16 @@ func (f *ApplierFailure) Record(rows [][]string, applied gtid.Set, now time.Time
 	if f.firstSeen.IsZero() {
 		f.firstSeen = now
 	}
-	f.message, f.applied, f.lastSeen = mysql.WithoutCredentials(rows[0][0]), applied, now
-	f.transaction, _ = gtid.Parse(rows[0][1]) // empty if it is unknown
+	// The workers that wait for a failed one report 3030.
+	row := rows[max(0, slices.IndexFunc(rows, func(row []string) bool { return row[2] != "3030" }))]
+	f.Number, _ = strconv.Atoi(row[2]) // it is an integer column
+	f.message, f.applied, f.lastSeen = mysql.WithoutCredentials(row[0]), applied, now
+	f.Transaction, _ = gtid.Parse(row[1]) // empty if it is unknown
 }
 
 // ForgetIfPassed also takes the time up to which the cluster is current, because an idle source causes no progress.
 func (f *ApplierFailure) ForgetIfPassed(applied gtid.Set, current time.Time) {
-	if applied.Contains(f.transaction) && !applied.Equal(f.applied) || current.After(f.lastSeen) {
+	if applied.Contains(f.Transaction) && !applied.Equal(f.applied) || current.After(f.lastSeen) {
 		*f = ApplierFailure{}
 	}
 }

@@ -69,6 +69,9 @@ type Feed struct {
 	limit *limit
 	// forked are diverged GTIDs that the source is going to use for other transactions.
 	forked gtid.Set
+	// insertion may be nil. inserted is the last GTID that any has used.
+	insertion *Insertion
+	inserted  binlog.GTID
 }
 
 // limit is the set at which the feed pauses, in both forms.
@@ -183,7 +186,8 @@ func (f *Feed) locked(change func()) {
 	change()
 }
 
-func (f *Feed) join(w *follower) {
+// join returns the Insertion that serves the follower, or nil.
+func (f *Feed) join(w *follower) *Insertion {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if len(f.followers) == maxFollowers {
@@ -191,6 +195,7 @@ func (f *Feed) join(w *follower) {
 		f.followers = slices.Delete(f.followers, 0, 1)
 	}
 	f.followers = append(f.followers, w)
+	return f.insertion
 }
 
 // leave also disconnects older followers, or the status could describe a dead one. A live one reconnects.

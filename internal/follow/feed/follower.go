@@ -98,7 +98,7 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 		state: Connecting, has: binlog.NewGTIDs(has),
 	}
 	w.window.out = w.out
-	f.join(w)
+	insertion := f.join(w)
 	defer f.leave(w)
 	group.Go(func() {
 		defer cancel()
@@ -110,11 +110,14 @@ func (f *Feed) serve(ctx context.Context, socket net.Conn, config *tls.Config) {
 			continue
 		}
 	})
-	if f.config.Supply != nil {
+	switch {
+	case insertion != nil:
+		insertion.serve(ctx, w)
+	case f.config.Supply != nil:
 		f.config.Supply(ctx, Follower{w})
-		return
+	default:
+		w.run(ctx)
 	}
-	w.run(ctx)
 }
 
 // run reads the source until the follower's connection fails or must be closed.

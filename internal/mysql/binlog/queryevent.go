@@ -33,6 +33,8 @@ type QueryEvent struct {
 	Error uint16
 	// DefaultEncryption is default_table_encryption. It can only be turned off.
 	DefaultEncryption bool
+	// AfterWrite asks for a write without a lasting effect before the statement.
+	AfterWrite bool
 }
 
 func (f Format) serverVersion() string {

@@ -13,10 +13,12 @@ import (
 
 // Editor decides how a Rewriter changes events.
 type Editor interface {
+	// Begin precedes the events of a transaction.
+	Begin(GTID)
 	// Edit may change a statement. One that is not kept leaves an empty transaction, so that its GTID is executed.
 	Edit(*QueryEvent) (keep bool)
-	// RowDatabase returns the database to which the row events of a database apply.
-	RowDatabase(name string) string
+	// RowDatabase returns the database to which the row events of a table apply.
+	RowDatabase(database, table string) string
 }
 
 // Rewriter copies the transactions of a Dump with changes, in bounded memory. It must be closed.
@@ -47,6 +49,7 @@ func (r *Rewriter) Close() { r.payload.Close() }
 // otherwise.
 func (r *Rewriter) CopyBody(to io.Writer) error {
 	r.to, r.began, r.unsealed = to, false, false
+	r.editor.Begin(r.dump.tx.GTID)
 	return r.dump.readBody(r.consume)
 }
 
@@ -118,7 +121,9 @@ func (r *Rewriter) editTableMap(event []byte) []byte {
 	c := cursor{data: event}
 	head := c.bytes(headerSize + tableIDSize + flagsSize)
 	database := string(c.bytes(int(c.byte())))
-	if edited := r.editor.RowDatabase(database); !c.short && edited != database {
+	rest := c
+	rest.byte() // a name ends with zero
+	if edited := r.editor.RowDatabase(database, string(rest.bytes(int(rest.byte())))); !c.short && edited != database {
 		return slices.Concat(head, []byte{byte(len(edited))}, []byte(edited), c.data) //nolint:gosec // a short name
 	}
 	return event
@@ -132,6 +137,11 @@ func (r *Rewriter) rewriteQuery(start []byte, rest *io.LimitedReader) error {
 	q.Server, q.Truncated = r.dump.stream.format.serverVersion(), rest.N > 0
 	inTransaction := r.began
 	if r.began = true; r.editor.Edit(&q) {
+		if q.AfterWrite {
+			for _, event := range neutralWrite(start, r.dump.tx.GTID.String()) {
+				_ = r.send(event, &io.LimitedReader{}) // the next write returns the error
+			}
+		}
 		return r.send(q.encode(start), rest)
 	}
 	if _, err := io.CopyN(io.Discard, rest, rest.N); err != nil || inTransaction {

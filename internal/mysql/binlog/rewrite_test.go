@@ -12,7 +12,9 @@ import (
 
 type zoneEditor struct{}
 
-func (zoneEditor) RowDatabase(name string) string { return name }
+func (zoneEditor) Begin(GTID) {}
+
+func (zoneEditor) RowDatabase(name, _ string) string { return name }
 
 func (zoneEditor) Edit(q *QueryEvent) bool {
 	q.TimeZone = "CET"

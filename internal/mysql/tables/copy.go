@@ -3,6 +3,7 @@
 package tables
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -45,19 +46,23 @@ func (c Copier) Copy(ctx context.Context, t Table, into Name) (Checksum, error) 
 
 // copy computes the checksum unless sum is nil.
 func (c Copier) copy(ctx context.Context, part Part, into Name, sum *Checksum) error {
+	part.Table.relayed = c.Target.Relay != nil
 	t := part.Table
 	settings, err := QueryRow(ctx, c.Target, "SELECT @@max_allowed_packet, @@GLOBAL.time_zone")
 	if err != nil {
 		return fmt.Errorf("read the settings of the target: %w", err)
 	}
-	format, err := writingFormat(ctx, part, settings[1], c.Limits)
+	format, err := writingFormat(ctx, part, cmp.Or(c.Target.Zone, settings[1]), c.Limits)
 	if err != nil {
 		return fmt.Errorf("read rows: %w", err)
 	}
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	batches := make(chan *batch)
-	r := &reader{format: format, batches: batches}
+	r := &reader{format: format, batches: batches, inline: inlineBytes}
+	if c.Target.Relay != nil {
+		r.inline = math.MaxInt
+	}
 	r.insert = "INSERT INTO " + into.String() + format.columnList()
 	r.packet, _ = strconv.Atoi(settings[0]) // it is an integer variable
 	r.write = func(b *batch) {
@@ -105,6 +110,8 @@ func (e TooLargeError) Error() string {
 type reader struct {
 	format *rowFormat
 	insert string
+	// inline is the longest literal in a large row.
+	inline int
 	// packet is max_allowed_packet of the target.
 	packet  int
 	batches chan<- *batch
@@ -138,7 +145,7 @@ func (r *reader) add(ctx context.Context, row []sql.RawBytes) error {
 	limit := min(batchBytes, r.packet/4)
 	size, zone, inline := r.format.prepare(row), r.format.zoneOf(row), math.MaxInt
 	if size > limit {
-		inline = inlineBytes
+		inline = r.inline
 		if longest := r.format.longest(row); longest > r.packet {
 			return TooLargeError{Bytes: longest, Limit: r.packet}
 		}

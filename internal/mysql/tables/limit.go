@@ -81,3 +81,13 @@ func (l *Limits) Warnings(shown int) (warnings []string) {
 }
 
 func (t Table) limit(c column, cause Cause) Limit { return Limit{t.Name, unquote(c.name), cause} }
+
+// GeneratedLimits names the columns that a difference in Checksum.Generated may be in.
+func (t Table) GeneratedLimits() (limits []Limit) {
+	for _, c := range t.columns {
+		if c.generated {
+			limits = append(limits, t.limit(c, UnknownZone))
+		}
+	}
+	return limits
+}

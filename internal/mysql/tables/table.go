@@ -33,6 +33,9 @@ type Table struct {
 	DataBytes, IndexBytes int64
 
 	columns []column
+	// relayed is true if the rows go to a Relay, which needs the usual zone: an applier keeps the last zone that it has
+	// seen, and computes the generated columns of other tables in it.
+	relayed bool
 }
 
 // kind is how the values of a column are read and written.

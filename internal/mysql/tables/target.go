@@ -6,6 +6,7 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"strings"
 
 	"github.com/go-sql-driver/mysql"
 )
@@ -22,6 +23,10 @@ const (
 type Target struct {
 	// DB is a pool as from Open.
 	*sql.DB
+	// Relay, if not nil, executes each INSERT in place of DB, in a time zone or "" for UTC.
+	Relay func(ctx context.Context, statement []byte, zone string) error
+	// Zone replaces the server's time_zone as the one in which generated columns are expected to have been computed.
+	Zone string
 
 	// large has the only session for large rows. Taking turns on several sessions would not do, because the server's
 	// allocator keeps the memory of the largest row for each thread.
@@ -47,6 +52,9 @@ func (t Target) Close() error { return errors.Join(t.DB.Close(), t.large.Close()
 
 // insert executes a batch on a server whose max_allowed_packet is packet.
 func (t Target) insert(ctx context.Context, b *batch, packet int) error {
+	if t.Relay != nil {
+		return t.Relay(ctx, b.text, strings.Trim(b.zone, "'"))
+	}
 	if b.isLarge() {
 		turn, err := t.large.Conn(ctx)
 		if err != nil {

@@ -65,7 +65,8 @@ func newZoning(ctx context.Context, from Querier, t Table, usual string) (z zoni
 }
 
 func (t Table) usesZone() bool {
-	return t.Definition.hasExpressions() && (strings.Contains(t.Statement, "from_unixtime(") || strings.Contains(t.Statement, "unix_timestamp(") ||
+	computes := t.relayed || t.Definition.hasExpressions()
+	return computes && (strings.Contains(t.Statement, "from_unixtime(") || strings.Contains(t.Statement, "unix_timestamp(") ||
 		slices.ContainsFunc(t.columns, func(c column) bool { return c.kind == kindTimestamp }))
 }
 

@@ -30,9 +30,9 @@ func ForImport(in resources.Input, name string, kind task.Kind) Pod {
 		p.Task.Import = &task.Import{
 			Method: string(c.Spec.Import.Method), Threads: int(c.Spec.Import.Threads), VolumeBytes: c.Spec.Storage.Size.Value(),
 			Config: mycnf.Merge(c.Spec.MySQL.Config, c.Spec.MySQL.MyCnf), RequiresTLS: ptr.Deref(c.Spec.TLS.Required, true),
-			AcceptDifferences: c.Spec.Import.AcceptDifferences,
 		}
 	}
+	p.Task.Import.AcceptDifferences = c.Spec.Import.AcceptDifferences
 	return p
 }
 

@@ -682,6 +682,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: message
       type:
         scalar: string
+    - name: repairing
+      type:
+        scalar: boolean
     - name: table
       type:
         scalar: string
@@ -705,6 +708,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.ImportSpec
   map:
     fields:
+    - name: acceptDifferences
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: associative
     - name: method
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportMethod
@@ -783,6 +792,21 @@ var schemaYAML = typed.YAMLObject(`types:
       type:
         scalar: string
     - name: mismatches
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportMismatch
+          elementRelationship: atomic
+    - name: pending
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: position
+      type:
+        scalar: string
+    - name: repairs
       type:
         list:
           elementType:

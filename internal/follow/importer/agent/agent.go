@@ -71,6 +71,9 @@ func (a *Agent) step(life context.Context, r control.Request, report *control.Re
 	case mysqlv1.ImportAborting:
 		return a.unfence(ctx, r.Status, report)
 	case mysqlv1.ImportOpening:
+		if a.verifier != nil {
+			a.verifier.request.Store(nil) // the cluster is about to have writes of its own
+		}
 		return a.open(ctx, life, r, report)
 	case mysqlv1.ImportDone:
 		return a.watchWrites(ctx, life, r.Status, report)
@@ -78,6 +81,7 @@ func (a *Agent) step(life context.Context, r control.Request, report *control.Re
 	if err := a.startStream(ctx, life, r.Status); err != nil {
 		return err
 	}
+	a.verifier.accept(r, a.stream.state())
 	if r.Status.Step == mysqlv1.ImportFencing {
 		return a.fence(ctx, r.Status, report)
 	}
@@ -97,8 +101,6 @@ func (a *Agent) connect(ctx context.Context) (err error) {
 func (a *Agent) follow(ctx context.Context, r control.Request, report *control.Report) error {
 	state := a.stream.state()
 	report.LagSeconds, report.Checkpoints = state.lag, state.checkpoints
-	a.verifier.paused.Store(r.Paused)
-	a.verifier.restartFor(r.Verify, state)
 	problem := a.verifier.report(report)
 	if state.problem != nil {
 		return state.problem

@@ -10,42 +10,25 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/verification"
 )
-
-func TestRenamingATableThatDiffersDoesNotVerifyIt(t *testing.T) {
-	state, all := &mysqlv1.ImportVerification{}, []check.Table{{Database: "d", Name: "b"}, {Database: "d", Name: "c"}}
-	record(state, all[0].String(), "differs")
-	record(state, all[1].String(), "")
-	if left, _ := planPass(state, all); len(left) != 1 || left[0] != all[0] {
-		t.Errorf("the tables to compare again are %v", left)
-	}
-	all[0].Name = "a"
-	left, _ := planPass(state, all)
-	if complete(state, time.Time{}); len(left) != 2 || state.CompletionTime != nil {
-		t.Errorf("after the rename, %v are left in %+v", left, state)
-	}
-}
 
 func TestAnotherHistoryDiscardsTheVerification(t *testing.T) {
 	for _, now := range []streamState{{sourceUUID: "b"}, {sourceUUID: "a", divergences: 1}} {
-		v := newVerifier(nil, &mysqlv1.ImportVerification{SourceUUID: "a", Compared: 1})
-		if v.restartFor("", now); v.state.Compared != 0 {
+		v := &verifier{results: verification.New(&mysqlv1.ImportVerification{SourceUUID: "a", Compared: 1, Position: "binlog.1:4"})}
+		if v.accept(control.Request{}, streamState{sourceUUID: "a"}); v.results.State().Compared != 1 {
+			t.Error("the results are lost without a cause")
+		}
+		if v.accept(control.Request{}, now); v.results.State().Compared != 0 {
 			t.Errorf("the results survive %+v", now)
 		}
 	}
 }
 
-func TestRenamingAnUnreadTableDoesNotVerifyIt(t *testing.T) {
-	all := []check.Table{{Name: "archived"}, {Name: "customers"}}
-	if left, _ := planPass(&mysqlv1.ImportVerification{Tables: 2, Compared: 1, LastTable: all[1].String()}, all); len(left) != 2 {
-		t.Errorf("only %v are compared", left)
-	}
-}
-
 func TestOnlyARecurringApplierErrorIsLasting(t *testing.T) {
 	numbering := feed.Numbering{UUID: "aaaaaaaa-aaaa-aaaa-aaaa-aaaaaaaaaaaa"}
-	killed, refused := [][]string{{"killed", ""}}, [][]string{{"refused", numbering.UUID + ":4"}}
+	killed, refused := [][]string{{"killed", "", "1317"}}, [][]string{{"waited", "", "3030"}, {"refused", numbering.UUID + ":4", "1064"}}
 	var f feed.ApplierFailure
 	for _, c := range []struct {
 		second, current int64

@@ -13,7 +13,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/repair"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
@@ -44,7 +46,7 @@ func (a *Agent) fence(ctx context.Context, status mysqlv1.ImportStatus, report *
 	if err != nil {
 		return err
 	}
-	applied, err := awaitApplied(ctx, a.primary.Pool(), history)
+	applied, err := a.awaitVerified(ctx, history)
 	if err != nil {
 		return err
 	}
@@ -52,6 +54,19 @@ func (a *Agent) fence(ctx context.Context, status mysqlv1.ImportStatus, report *
 	report.Final = control.Final{GTIDSet: history.String(), Position: end.Position.String(), Local: applied.Subtract(end.Executed).String()}
 	end.UUID = uuid
 	return a.confirmEnd(ctx, end)
+}
+
+// awaitVerified returns what the primary has executed once that includes a set, whose DDL may have voided results.
+func (a *Agent) awaitVerified(ctx context.Context, want gtid.Set) (gtid.Set, error) {
+	if err := a.stream.await(ctx, want); errors.As(err, &repair.RefusedError{}) {
+		return gtid.Set{}, lastingError{errors.New("the cluster could not apply a transaction; wait for ReadyForCutover")}
+	} else if err != nil {
+		return gtid.Set{}, err
+	}
+	if err := a.verifier.confirm(ctx); err != nil {
+		return gtid.Set{}, err
+	}
+	return executed(ctx, a.primary.Pool())
 }
 
 // confirmEnd checks that the source has not changed since a point, and cannot.
@@ -81,7 +96,8 @@ func (a *Agent) confirmEnd(ctx context.Context, end outside.Point) error {
 	return err
 }
 
-// checkXA asks the cluster, which has the same prepared transactions, because the account on the source may not.
+// checkXA asks both servers. The account on the source may lack the privilege, and a client can end a transaction in
+// the cluster alone.
 func (a *Agent) checkXA(ctx context.Context) error {
 	db, err := a.importer(ctx)
 	if err != nil {
@@ -89,7 +105,7 @@ func (a *Agent) checkXA(ctx context.Context) error {
 	}
 	defer func() { _ = db.Close() }() // it has only read
 	prepared, err := outside.HasPreparedXA(ctx, db)
-	if prepared {
+	if onSource, _ := outside.HasPreparedXA(ctx, a.source.DB); prepared || onSource {
 		return lastingError{errors.New("an XA transaction is prepared, and could commit on the read-only source; end it")}
 	}
 	return err

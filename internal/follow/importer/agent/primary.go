@@ -4,14 +4,12 @@ package agent
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
-	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
@@ -42,20 +40,4 @@ func executed(ctx context.Context, db tables.Querier) (gtid.Set, error) {
 		return gtid.Set{}, fmt.Errorf("the primary does not answer: %w", err)
 	}
 	return gtid.Parse(row[0])
-}
-
-// awaitApplied returns what a server has executed once that includes a set.
-func awaitApplied(ctx context.Context, db tables.Querier, want gtid.Set) (gtid.Set, error) {
-	for {
-		has, err := executed(ctx, db)
-		if err == nil && has.Contains(want) {
-			return has, nil
-		}
-		if !backoff.Sleep(ctx, applyInterval) {
-			return has, errors.New("the primary has not applied the source's latest transactions")
-		}
-		if err != nil {
-			return has, err
-		}
-	}
 }

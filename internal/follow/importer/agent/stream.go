@@ -15,13 +15,12 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/convert"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/verification"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -37,6 +36,11 @@ type stream struct {
 	numbering *feed.Numbering
 	// zones are the cluster's names for the source's time zones.
 	zones check.Zones
+	// version and lowerCase describe the cluster.
+	version   version.MySQL
+	lowerCase bool
+	results   *verification.Results
+	stall     stall
 
 	mu  sync.Mutex
 	lag feed.LagMeter
@@ -60,12 +64,12 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 	if err != nil {
 		return fmt.Errorf("waiting for the primary: %w", err)
 	}
-	s := &stream{source: a.source, primary: &a.primary, foreign: origin.GTIDSet}
-	config := feed.Config{Source: a.source.Login, Local: s.local, Window: feed.RelayWindow, Admit: s.admit}
+	s := &stream{source: a.source, primary: &a.primary, foreign: origin.GTIDSet, results: verification.New(status.Verification)}
+	config := feed.Config{Source: a.source.Login, Local: s.local, Window: feed.RelayWindow, Admit: s.admit, NewEditor: s.newEditor}
 	if s.numbering = numberingOf(origin, status.Checkpoints); s.numbering != nil {
 		config.Numbering, config.Source.UUID = s.numbering, origin.SourceUUID
 	}
-	if config.NewEditor, err = s.prepareEditor(ctx, origin); err != nil {
+	if err := s.prepareEditor(ctx, origin); err != nil {
 		return err
 	}
 	if s.Feed, err = feed.New(config); err != nil {
@@ -76,9 +80,11 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 		return err
 	}
 	life, a.stopStream = context.WithCancel(life)
-	v := newVerifier(s, status.Verification)
+	v := a.newVerifier(s)
 	a.stream, a.verifier = s, v
 	a.tasks.Go(func() { v.run(life) })
+	a.tasks.Go(func() { v.watchApplier(life) })
+	a.tasks.Go(func() { v.watchLocal(life) })
 	a.tasks.Go(func() {
 		for s.observe(life); backoff.Sleep(life, observeInterval); {
 			s.observe(life)
@@ -90,23 +96,6 @@ func (a *Agent) startStream(ctx, life context.Context, status mysqlv1.ImportStat
 		}
 	})
 	return nil
-}
-
-// prepareEditor measures the zones again, because the address may now reach another server than the one that was copied.
-func (s *stream) prepareEditor(ctx context.Context, origin imported.Origin) (func() binlog.Editor, error) {
-	clocks, err := s.source.Clocks(ctx)
-	if err != nil {
-		return nil, err
-	}
-	s.zones = clocks.Zones(origin.SystemZone)
-	row, err := tables.QueryRow(ctx, s.primary.Pool(), "SELECT @@version")
-	if err != nil {
-		return nil, fmt.Errorf("waiting for the primary: %w", err)
-	}
-	own, err := version.ParseMySQL(row[0])
-	return func() binlog.Editor {
-		return &convert.Editor{Cluster: own, SystemZone: s.zones.System, DefaultZone: s.zones.Default}
-	}, err
 }
 
 // numberingOf returns nil for a source with GTIDs.
@@ -124,7 +113,7 @@ func numberingOf(origin imported.Origin, stored []string) *feed.Numbering {
 	return numbering
 }
 
-// local returns the GTIDs whose UUID the source has never had. They are the no-ops of the read-only instances.
+// local returns the GTIDs whose UUID the source has never had. They are repairs, and the no-ops of the instances.
 func (s *stream) local(extra gtid.Set) gtid.Set {
 	current := s.Status().Source.Executed
 	s.mu.Lock()
@@ -168,6 +157,7 @@ func (s *stream) observe(ctx context.Context) {
 		s.lag.Advance(status, applied, applier.Applying)
 		s.failure.ForgetIfPassed(applied, s.lag.Reached())
 		s.failure.Record(applier.Failures, applied, time.Now())
+		s.stall.failed.Store(binlog.NewGTIDs(s.failure.Transaction))
 	}
 }
 
@@ -209,8 +199,8 @@ func feedProblem(status feed.Status) error {
 
 func applierProblem(f feed.ApplierFailure) error {
 	switch cause, lasting := f.Cause(); {
-	case lasting:
-		return lastingError{errors.New("the cluster cannot apply a transaction, and never skips one; if no setting makes " +
+	case lasting && f.Transaction.WithUUIDPrefix(feed.InsertedPrefix).IsEmpty():
+		return lastingError{errors.New("the cluster cannot apply a transaction; if that persists and no setting makes " +
 			"it valid, delete the cluster and its PVCs, and import again: " + cause)}
 	case cause != "":
 		return errors.New("the applier has stopped, and is being restarted")

@@ -5,177 +5,173 @@ package agent
 import (
 	"context"
 	"errors"
-	"fmt"
-	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"github.com/go-logr/logr"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/repair"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/verification"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 const (
-	// maxMismatches is the limit of the API field.
-	maxMismatches = 20
 	// retryDelay follows a failed comparison, which may have made the source's writers wait for seconds. It doubles.
 	retryDelay, maxRetryDelay = 10 * time.Second, 10 * time.Minute
-	// recheckDelay is the least time before tables that differ are read again. It is ten times the time that they took.
-	recheckDelay = 30 * time.Second
 	// maxLagToCompare keeps a snapshot on the source from waiting long for the cluster.
 	maxLagToCompare = 30
 )
 
-var errRestarted = errors.New("the comparison has been restarted")
-
-// verifier compares every table once, and those that differ until they are equal.
+// verifier decides when tables are compared, and copied again.
 type verifier struct {
 	stream   *stream
+	results  *verification.Results
+	repairer *repair.Repairer
 	progress task.Reporter
-	paused   atomic.Bool
-
-	mu sync.Mutex
-	// state is replaced by a restart, which makes the results of the comparison in progress invalid.
-	state       *mysqlv1.ImportVerification
+	log      logr.Logger
+	// request is the operator's latest, or nil.
+	request atomic.Pointer[control.Request]
+	// urgent ends the wait after a failure, and caughtUp is true once the DDL before the start has been noted.
+	urgent, caughtUp atomic.Bool
+	problem          atomic.Pointer[error]
+	// divergences is that of the stream at the last request.
 	divergences int
-	problem     error
-	notBefore   time.Time
+	// copies counts the repairs of each table since it was last found equal. Only run uses it.
+	copies map[tables.Name]int
 }
 
-func newVerifier(s *stream, stored *mysqlv1.ImportVerification) *verifier {
-	return &verifier{stream: s, state: stored}
+func (a *Agent) newVerifier(s *stream) *verifier {
+	v := &verifier{stream: s, results: s.results, log: a.Log, copies: map[tables.Name]int{}}
+	v.repairer = &repair.Repairer{
+		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Zones: s.zones, Convert: s.convertProgram,
+		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Accepted: a.Task.Import.AcceptDifferences},
+		Obstacle: v.obstacle, Progress: &v.progress,
+	}
+	return v
 }
 
-// restartFor discards the results if the user asks for that, or if the source may have another history now.
-func (v *verifier) restartFor(request string, s streamState) {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if s.sourceUUID != "" && (v.state == nil || v.state.Request != request || v.state.SourceUUID != s.sourceUUID || v.divergences != s.divergences) {
-		v.state = &mysqlv1.ImportVerification{Request: request, SourceUUID: s.sourceUUID}
-		v.divergences, v.problem, v.notBefore = s.divergences, nil, time.Time{}
+// accept discards the results if the user asks for that, or if the two servers may have different histories now.
+func (v *verifier) accept(r control.Request, s streamState) {
+	if s.sourceUUID == "" {
+		return
+	}
+	if v.results.RestartFor(r.Verify, s.sourceUUID) || v.divergences != s.divergences {
+		v.results.Restart()
+		v.divergences = s.divergences
+		v.problem.Store(nil)
+		v.urgent.Store(true)
+	}
+	if v.request.Store(&r); !r.Paused {
+		v.results.Stored(r.Status.Verification)
 	}
 }
 
 func (v *verifier) report(into *control.Report) error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if into.Verification = v.state.DeepCopy(); v.state != nil && v.state.Compared < v.state.Tables {
+	if read := v.stream.Status().Read; read.File != "" && v.caughtUp.Load() {
+		v.results.NotedUpTo(read)
+	}
+	if into.Verification = v.results.State(); into.Verification.CompletionTime == nil {
 		into.Progress = v.progress.Status().Progress
 	}
-	return v.problem
-}
-
-func (v *verifier) run(ctx context.Context) {
-	for failures := 0; backoff.Sleep(ctx, observeInterval); {
-		state, s := v.due(), v.stream.state()
-		if state == nil || s.problem != nil || s.lag == nil || *s.lag > maxLagToCompare {
-			continue
-		}
-		before := state.LastTable
-		wait, err := v.pass(ctx, state)
-		if failures++; err == nil || state.LastTable != before {
-			failures = 1
-		}
-		if err != nil {
-			wait = backoff.Policy{First: retryDelay, Max: maxRetryDelay}.After(failures)
-		}
-		_ = v.update(state, func() { v.problem, v.notBefore = err, time.Now().Add(wait) }) // a restart begins at once
+	if problem := v.problem.Load(); problem != nil {
+		return *problem
 	}
-}
-
-func (v *verifier) due() *mysqlv1.ImportVerification {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.paused.Load() || v.state == nil || v.state.CompletionTime != nil || time.Now().Before(v.notBefore) {
-		return nil
-	}
-	return v.state
-}
-
-// update changes a state unless it has been replaced. Only run's goroutine calls it, and may read without the lock.
-func (v *verifier) update(state *mysqlv1.ImportVerification, change func()) error {
-	v.mu.Lock()
-	defer v.mu.Unlock()
-	if v.state != state {
-		return errRestarted
-	}
-	change()
 	return nil
 }
 
-// pass compares the tables that are left, and returns when the next pass is due.
-func (v *verifier) pass(ctx context.Context, state *mysqlv1.ImportVerification) (wait time.Duration, _ error) {
-	all, err := v.stream.source.Tables(ctx)
-	if err != nil {
-		return 0, err
-	}
-	var left []check.Table
-	var bytes int64
-	if err := v.update(state, func() { left, bytes = planPass(state, all) }); err != nil {
-		return 0, err
-	}
-	v.progress.Begin(task.StageComparing, bytes)
-	for _, t := range left {
-		if v.paused.Load() || len(state.Mismatches) == maxMismatches && t.String() > state.LastTable {
-			break
-		}
-		began := time.Now()
-		difference, err := v.compare(ctx, t, all)
-		if err != nil {
-			return 0, fmt.Errorf("compare table %s: %w", t, err)
-		}
-		if difference != "" {
-			wait += 10 * time.Since(began)
-		}
-		if err := v.update(state, func() { v.problem = nil; record(state, t.String(), difference) }); err != nil {
-			return 0, err
-		}
-	}
-	return max(recheckDelay, wait), v.update(state, func() { complete(state, time.Now()) })
+func (v *verifier) isPaused() bool {
+	r := v.request.Load()
+	return r == nil || r.Paused
 }
 
-// planPass counts the tables, and returns those to compare.
-func planPass(state *mysqlv1.ImportVerification, all []check.Table) (left []check.Table, bytes int64) {
-	old, done, remaining := state.Mismatches, state.Compared, state.Tables-state.Compared
-	state.Tables, state.Compared, state.Mismatches = 0, 0, nil
-	for _, t := range all {
-		name := t.String()
-		if state.Tables++; name <= state.LastTable {
-			state.Compared++
-			at := slices.IndexFunc(old, func(m mysqlv1.ImportMismatch) bool { return m.Table == name })
-			if at < 0 {
-				continue
+func (v *verifier) obstacle() error {
+	switch r := v.request.Load(); {
+	case r == nil || r.Paused:
+		return errors.New("the cluster is paused")
+	case r.AlmostFull != "":
+		return repair.RefusedError{Cause: "the volume of " + r.AlmostFull + " is almost full; increase spec.storage.size"}
+	}
+	return nil
+}
+
+func (v *verifier) isDue() bool {
+	s := v.stream.state()
+	return !v.isPaused() && v.results.State().CompletionTime == nil && s.problem == nil && s.lag != nil && *s.lag <= maxLagToCompare
+}
+
+func (v *verifier) run(ctx context.Context) {
+	var notBefore time.Time
+	for failures := 0; backoff.Sleep(ctx, observeInterval); {
+		if v.urgent.Swap(false) {
+			failures, notBefore = 0, time.Time{}
+			v.repairer.Retry()
+			clear(v.copies)
+		}
+		if time.Now().Before(notBefore) || !v.isDue() {
+			continue
+		}
+		p := &pass{verifier: v}
+		err := p.run(ctx)
+		if errors.Is(err, verification.ErrOutdated) {
+			err = nil
+		}
+		if v.problem.Store(&err); p.advanced {
+			failures = 0
+		}
+		if err != nil || p.wasted > 0 {
+			failures++
+			notBefore = time.Now().Add(max(10*p.wasted, backoff.Policy{First: retryDelay, Max: maxRetryDelay}.After(failures)))
+		}
+	}
+}
+
+// catchUp notes the statements that an earlier process may have sent after the stored position.
+func (v *verifier) catchUp(ctx context.Context) error {
+	state, server := v.results.State(), v.stream.source
+	position, invalid := binlog.ParsePosition(state.Position)
+	if v.caughtUp.Load() || invalid != nil {
+		v.caughtUp.Store(true)
+		return nil //nolint:nilerr // nothing has been verified
+	}
+	now, err := server.Point(ctx, server.DB)
+	if err == nil {
+		from := outside.Point{Observation: feed.Observation{Position: position}, UUID: state.SourceUUID}
+		_, err = server.FindChange(ctx, from, now, func(c outside.Change) bool {
+			if c.IsStatement() {
+				v.results.Note(c.Kind, v.stream.nameOf(c.Object.Database, c.Object.Table))
 			}
-			state.Mismatches = append(state.Mismatches, old[at])
-		}
-		left, bytes = append(left, t), bytes+t.DataBytes
+			return false
+		})
 	}
-	// A table that differs, or has not been read, may have been renamed to one that counts as equal.
-	if len(state.Mismatches) < len(old) || state.Compared > done && state.Tables-state.Compared < remaining {
-		*state = mysqlv1.ImportVerification{Request: state.Request, SourceUUID: state.SourceUUID}
-		return planPass(state, all)
+	if problem, _ := errors.AsType[feed.Problem](err); problem.State == feed.BinlogsUnreadable || err == nil && now.Position.Compare(position) < 0 {
+		v.results.Restart()
+		err = nil
 	}
-	return left, bytes
+	v.caughtUp.Store(err == nil)
+	return err
 }
 
-func record(state *mysqlv1.ImportVerification, table, difference string) {
-	state.Mismatches = slices.DeleteFunc(state.Mismatches, func(m mysqlv1.ImportMismatch) bool { return m.Table == table })
-	if difference != "" {
-		state.Mismatches = append(state.Mismatches, mysqlv1.ImportMismatch{Table: table, Message: difference})
+// confirm is called when the cluster has all transactions of the fenced source. It gives small tables a moment.
+func (v *verifier) confirm(ctx context.Context) error {
+	const grace = 2 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, grace)
+	defer cancel()
+	state := v.results.State()
+	for state.CompletionTime == nil && backoff.Sleep(ctx, applyInterval) {
+		state = v.results.State()
 	}
-	if table > state.LastTable {
-		state.LastTable = table
-		state.Compared++
+	switch {
+	case state.CompletionTime != nil:
+		return nil
+	case len(state.Pending)+len(state.Mismatches) > 0 || state.Compared < state.Tables:
+		return lastingError{errors.New("tables have changed since they were compared, for example by DDL; wait for ReadyForCutover")}
 	}
-}
-
-func complete(state *mysqlv1.ImportVerification, now time.Time) {
-	if state.Compared == state.Tables && len(state.Mismatches) == 0 {
-		state.CompletionTime = new(metav1.NewTime(now))
-	}
+	return errors.New("comparing the views and stored programs")
 }

@@ -23,15 +23,21 @@ const (
 
 // Access returns what keeps the import from reading the source completely.
 func Access(s Source) []string {
+	f := findings(Privileges(s.User, s.Grants))
+	f.addIf(!s.On("log_bin"), "the source writes no binlogs; restart it with log_bin, server_id and binlog_format=ROW")
+	return f
+}
+
+// Privileges returns why an account may not see all of the source.
+func Privileges(user string, grants []string) []string {
 	var f findings
-	held := accounts.Global(s.Grants...)
+	held := accounts.Global(grants...)
 	needed := []string{"SELECT", "SHOW VIEW", "TRIGGER", "EVENT", "LOCK TABLES", "REPLICATION SLAVE", "REPLICATION CLIENT"}
 	missing := slices.DeleteFunc(needed, func(name string) bool { return held.Has(name) })
-	f.addIf(len(missing) > 0, "the account %s lacks privileges; grant it %s ON *.*", s.User, strings.Join(missing, ", "))
-	f.addFor(slices.DeleteFunc(slices.Clone(s.Grants), func(line string) bool {
+	f.addIf(len(missing) > 0, "the account %s lacks privileges; grant it %s ON *.*", user, strings.Join(missing, ", "))
+	f.addFor(slices.DeleteFunc(slices.Clone(grants), func(line string) bool {
 		return !strings.HasPrefix(line, "REVOKE ") || strings.Contains(line, " ON `mysql`.") || strings.Contains(line, " ON `sys`.")
 	}), "partial revokes could hide data from the import's account (%s); use an account without them")
-	f.addIf(!s.On("log_bin"), "the source writes no binlogs; restart it with log_bin, server_id and binlog_format=ROW")
 	return f
 }
 

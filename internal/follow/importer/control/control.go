@@ -21,8 +21,10 @@ type Request struct {
 	Verify string `json:"verify,omitempty"`
 	// WantsCutover asks for Report.Source.
 	WantsCutover bool `json:"wantsCutover,omitempty"`
-	// Paused suspends the comparison of tables.
+	// Paused suspends the comparison and the repair of tables.
 	Paused bool `json:"paused,omitempty"`
+	// AlmostFull is an instance whose volume has no room for a repair.
+	AlmostFull string `json:"almostFull,omitempty"`
 	// WithoutSource lets the step Opening end although the source cannot be read.
 	WithoutSource bool `json:"withoutSource,omitempty"`
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
-// Editor is the binlog.Editor of one connection to the source.
+// Editor converts the events of one connection to the source.
 type Editor struct {
 	// Cluster is the version of the cluster.
 	Cluster version.MySQL
@@ -27,7 +27,7 @@ type Editor struct {
 	}
 }
 
-// Edit implements binlog.Editor.
+// Edit converts a statement, and returns false if the cluster must not run it.
 func (e *Editor) Edit(q *binlog.QueryEvent) (keep bool) {
 	q.TimeZone, q.DefaultEncryption = e.zoneOf(q), false
 	verb := lexer.New(q.Text, q.Mode).NextSQL()
@@ -48,7 +48,7 @@ func (e *Editor) Edit(q *binlog.QueryEvent) (keep bool) {
 	return true
 }
 
-// RowDatabase implements binlog.Editor. It moves the rows of sys to mysql, which the channel's filter ignores.
+// RowDatabase moves the rows of sys to mysql, which the channel's filter ignores.
 func (*Editor) RowDatabase(name string) string {
 	if isSystemSchema(name) {
 		return "mysql"

@@ -128,8 +128,7 @@ func (r *rig) verifiesEveryTable(t *testing.T) {
 	}
 	r.restartAgent(t)
 	r.source.Exec(t, "SET sql_log_bin = 0; UPDATE shop.kinds SET t = NULL WHERE id = 5; CREATE TABLE shop.unlogged (id INT)")
-	const want = "[{`shop`.`kinds` the values of at least one row differ} {`shop`.`unlogged` the cluster lacks the table}]"
-	expectText(t, r.verify(t), want)
+	expectText(t, r.verify(t), "`shop`.`kinds` the values of at least one row differ", "`shop`.`unlogged` the cluster lacks the table")
 	if _, err := call.Send[control.Report](t.Context(), r.agentAddress, r.clientTLS(t, naming.IdentityBackup), r.request); err == nil {
 		t.Error("the feed obeys a backup pod")
 	}

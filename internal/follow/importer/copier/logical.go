@@ -15,7 +15,7 @@ import (
 	"github.com/google/uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -97,11 +97,7 @@ func (s *schema) limits() (all []tables.Limit) {
 }
 
 func (j *job) reviewLimits(limits []tables.Limit) {
-	differences := make([]check.Difference, len(limits))
-	for i, l := range limits {
-		differences[i] = check.LogicalLimit(l.Table.Database, l.Table.Table, l.Column, string(l.Cause))
-	}
-	j.review(differences...)
+	j.review(content.Differences(limits)...)
 }
 
 // analyze keeps the cluster from planning queries with the statistics of tables that were still empty.

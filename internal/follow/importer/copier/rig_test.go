@@ -19,6 +19,7 @@ import (
 	"github.com/go-logr/logr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/agent"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -60,6 +61,7 @@ type rig struct {
 	feedPort     int
 	agentAddress string
 	stopAgent    func()
+	lastHealthy  time.Time
 }
 
 func newRig(t *testing.T, from *legacy.Server) *rig {
@@ -157,8 +159,25 @@ func (r *rig) primary() *sql.DB { return r.job.server.DB }
 // follow does what an instance manager would.
 func (r *rig) follow(t *testing.T) {
 	t.Helper()
-	const channel = " FOR CHANNEL 'keelson_feed'"
 	r.restartAgent(t)
+	r.startChannel(t)
+}
+
+// replaceFailedChannel makes the feed send a failed transaction again. The pause lets the agent see the error.
+func (r *rig) replaceFailedChannel(t *testing.T) {
+	t.Helper()
+	if applier, _ := feed.ReadApplier(t.Context(), r.primary()); len(applier.Failures) == 0 {
+		r.lastHealthy = time.Now()
+	} else if time.Since(r.lastHealthy) > time.Second {
+		must(t, tables.Exec(t.Context(), r.primary(), "STOP REPLICA", "RESET REPLICA ALL"))
+		r.startChannel(t)
+	}
+}
+
+func (r *rig) startChannel(t *testing.T) {
+	t.Helper()
+	const channel = " FOR CHANNEL 'keelson_feed'"
+	r.lastHealthy = time.Now()
 	must(t, tables.Exec(t.Context(), r.primary(), "SET GLOBAL offline_mode = OFF, GLOBAL super_read_only = ON",
 		fmt.Sprintf(`CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = %d, SOURCE_USER = 'keelson_feed', SOURCE_SSL = 1,
 			SOURCE_SSL_CERT = '%[2]s/tls.crt', SOURCE_SSL_KEY = '%[2]s/tls.key', SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 1,
@@ -186,6 +205,7 @@ func (r *rig) sync(t *testing.T, until func(control.Report) bool) (report contro
 	t.Helper()
 	var err error
 	await(t, func() bool {
+		r.replaceFailedChannel(t)
 		before := report.Problem
 		if report, err = call.Send[control.Report](t.Context(), r.agentAddress, r.operator, r.request); report.Problem != before {
 			t.Logf("%s: %q", r.request.Status.Step, report.Problem)
@@ -198,14 +218,21 @@ func (r *rig) sync(t *testing.T, until func(control.Report) bool) (report contro
 	return report
 }
 
-// verify compares all tables again.
-func (r *rig) verify(t *testing.T) []mysqlv1.ImportMismatch {
+// repairAll compares all tables again, and returns what differs after the repairs.
+func (r *rig) repairAll(t *testing.T) []mysqlv1.ImportMismatch {
 	t.Helper()
 	r.request.Verify += "x"
 	return r.sync(t, func(report control.Report) bool {
 		v := report.Verification
-		return v != nil && v.Request == r.request.Verify && v.Tables > 0 && v.Compared == v.Tables
+		return v != nil && v.Request == r.request.Verify && (v.CompletionTime != nil || v.Compared == v.Tables && len(v.Unrepairable()) > 0)
 	}).Verification.Mismatches
+}
+
+// verify compares all tables again, and returns what differs or has ever been repaired.
+func (r *rig) verify(t *testing.T) []mysqlv1.ImportMismatch {
+	t.Helper()
+	left := r.repairAll(t)
+	return append(left, r.request.Status.Verification.Repairs...)
 }
 
 // step returns the first report of a step that is not about a temporary problem.

@@ -6,11 +6,11 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -37,16 +37,19 @@ type program struct {
 func (p program) name() string { return tables.Name{Database: p.database, Table: p.Name}.String() }
 
 func readSchema(ctx context.Context, source *outside.Server) (s schema, _ error) {
-	databases, err := source.Databases(ctx)
+	catalog, err := content.ReadCatalog(ctx, source.DB)
 	if err == nil {
 		s.listed, err = source.Tables(ctx)
 	}
 	if err != nil {
 		return s, err
 	}
-	for _, database := range databases {
-		if err := s.addDatabase(ctx, source, database); err != nil {
-			return s, fmt.Errorf("read the definitions of database %s: %w", identifier.Quote(database), err)
+	for _, o := range catalog {
+		if o.Kind == content.KindDatabase {
+			s.databases = append(s.databases, "CREATE DATABASE "+o.Quoted()+" COLLATE "+mysql.Quote(o.Collation))
+		}
+		for _, p := range o.Programs {
+			s.programs = append(s.programs, program{p, o.Name.Database})
 		}
 	}
 	s.tables = make([]tables.Table, len(s.listed))
@@ -56,53 +59,6 @@ func readSchema(ctx context.Context, source *outside.Server) (s schema, _ error)
 		}
 	}
 	return s, nil
-}
-
-func (s *schema) addDatabase(ctx context.Context, source *outside.Server, database string) error {
-	row, err := tables.QueryRow(ctx, source.DB, `SELECT DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME = ?`, database)
-	if err != nil {
-		return err
-	}
-	s.databases = append(s.databases, "CREATE DATABASE "+identifier.Quote(database)+" COLLATE "+mysql.Quote(row[0]))
-	for _, list := range []string{
-		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + outside.IsDatabase("ROUTINE_SCHEMA"),
-		`SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA = ? ORDER BY ACTION_ORDER`,
-		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ` + outside.IsDatabase("EVENT_SCHEMA"),
-		`SELECT 'VIEW', TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'VIEW' AND TABLE_SCHEMA = ?`,
-	} {
-		programs, err := tables.ReadPrograms(ctx, source.DB, database, list, database)
-		if err != nil {
-			return err
-		}
-		for _, p := range programs {
-			s.programs = append(s.programs, program{p, database})
-		}
-	}
-	return nil
-}
-
-const (
-	quotedText = `'(?:[^'\\]|\\.|'')*'`
-	quotedName = "`(?:[^`]|``)+`"
-)
-
-// storageOption matches the options that depend on the source's files or engines. It also matches quoted text, so that
-// nothing inside it is taken for an option.
-var storageOption = regexp.MustCompile(quotedText + `|` + quotedName + `|\bENGINE ?= ?\w+|\bROW_FORMAT=FIXED|` +
-	`\b(?:DATA DIRECTORY|INDEX DIRECTORY|ENCRYPTION) ?= ?` + quotedText + `|\bTABLESPACE (?:= )?` + quotedName)
-
-// portable returns a CREATE TABLE statement for an unencrypted InnoDB table in a file of its own.
-func portable(t tables.Table) string {
-	options := t.Definition.Options()
-	return strings.TrimSuffix(t.Statement, options) + storageOption.ReplaceAllStringFunc(options, func(match string) string {
-		switch {
-		case match[0] == '\'' || match[0] == '`':
-			return match
-		case strings.HasPrefix(match, "ENGINE"):
-			return "ENGINE=InnoDB"
-		}
-		return ""
-	})
 }
 
 // refuse turns a definition that the server rejects into a blocker. It returns any other error.
@@ -134,7 +90,7 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 		return fmt.Errorf("create the databases: %w", err)
 	}
 	for _, t := range s.tables {
-		err := imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(t.Name.Database), portable(t))
+		err := imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(t.Name.Database), content.Portable(t))
 		if err := j.refuse("table "+t.Name.String(), err); err != nil {
 			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
@@ -160,18 +116,12 @@ func (j *job) createPrograms(ctx context.Context, s schema) (failed error) {
 	}
 	for _, p := range left {
 		err := create(p)
-		if p.Kind == "VIEW" && j.isInvalid(ctx, p) {
+		if p.Kind == "VIEW" && content.IsInvalidView(ctx, j.source.DB, tables.Name{Database: p.database, Table: p.Name}) {
 			err = j.createPlaceholder(ctx, p)
 		}
 		failed = errors.Join(failed, j.refuse(strings.ToLower(p.Kind)+" "+p.name(), err))
 	}
 	return failed
-}
-
-func (j *job) isInvalid(ctx context.Context, view program) bool {
-	const invalidView, noDefiner = 1356, 1449
-	_, err := tables.Query(ctx, j.source.DB, "SHOW COLUMNS FROM "+view.name())
-	return tables.IsError(err, invalidView, noDefiner)
 }
 
 // createPlaceholder creates a view that is invalid too. Without it, a later DROP VIEW would stop the applier.

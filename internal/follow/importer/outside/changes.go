@@ -23,6 +23,9 @@ type Change struct {
 	Replicated bool
 }
 
+// IsStatement is false for a row event.
+func (c Change) IsStatement() bool { return strings.Contains(c.Kind, " ") }
+
 func (c Change) String() string {
 	return c.Kind + " " + strings.TrimSuffix(c.Object.String(), ".``")
 }

@@ -7,7 +7,6 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 	"strings"
 	"time"
 
@@ -54,7 +53,7 @@ type Lock int
 const (
 	// LockRead lets readers continue. It waits for a moment without writers, which a busy table never has.
 	LockRead Lock = iota
-	// LockWrite makes new statements wait, including readers. It must cover the Related tables, for which MySQL would
+	// LockWrite makes new statements wait, including readers. It must cover the Joined tables, for which MySQL would
 	// otherwise take a LockRead.
 	LockWrite
 	// LockGlobal needs RELOAD. Unlike the locks of several tables, it cannot make a client's transaction fail.
@@ -71,23 +70,6 @@ func (s *Server) MayLockGlobally(ctx context.Context) bool {
 	long, err := Column(ctx, s.DB, `SELECT ID FROM information_schema.PROCESSLIST
 		WHERE COMMAND IN ('Query', 'Execute', 'Connect') AND INFO IS NOT NULL AND TIME > 1`)
 	return err == nil && len(long) == 0
-}
-
-// Related returns a table, followed by those of a list that foreign keys connect with it.
-func (s *Server) Related(ctx context.Context, t check.Table, all []check.Table) ([]check.Table, error) {
-	keys, err := tables.Query(ctx, s.DB, `SELECT TABLE_SCHEMA, TABLE_NAME, REFERENCED_TABLE_SCHEMA, REFERENCED_TABLE_NAME
-		FROM information_schema.KEY_COLUMN_USAGE WHERE REFERENCED_TABLE_NAME IS NOT NULL`)
-	found := map[[2]string]bool{{t.Database, t.Name}: true}
-	for before := 0; len(found) > before; {
-		before = len(found)
-		for _, key := range keys {
-			if child, parent := [2]string(key), [2]string(key[2:]); found[child] || found[parent] {
-				found[child], found[parent] = true, true
-			}
-		}
-	}
-	others := slices.DeleteFunc(slices.Clone(all), func(o check.Table) bool { return o == t || !found[[2]string{o.Database, o.Name}] })
-	return slices.Insert(others, 0, t), err
 }
 
 // Snapshot shows some tables exactly as they were at a Point.

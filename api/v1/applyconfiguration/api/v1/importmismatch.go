@@ -7,12 +7,14 @@ package v1
 // ImportMismatchApplyConfiguration represents a declarative configuration of the ImportMismatch type for use
 // with apply.
 //
-// ImportMismatch is a table that differs between a cluster and its source.
+// ImportMismatch is an object that differs between a cluster and its source.
 type ImportMismatchApplyConfiguration struct {
-	// table is the quoted name.
+	// table is the quoted name. That of another object than a table begins with its kind.
 	Table *string `json:"table,omitempty"`
 	// message says what differs.
 	Message *string `json:"message,omitempty"`
+	// repairing is true while the operator copies the table again. Otherwise the message says what prevents that.
+	Repairing *bool `json:"repairing,omitempty"`
 }
 
 // ImportMismatchApplyConfiguration constructs a declarative configuration of the ImportMismatch type for use with
@@ -34,5 +36,13 @@ func (b *ImportMismatchApplyConfiguration) WithTable(value string) *ImportMismat
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *ImportMismatchApplyConfiguration) WithMessage(value string) *ImportMismatchApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithRepairing sets the Repairing field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Repairing field is set to the value of the last call.
+func (b *ImportMismatchApplyConfiguration) WithRepairing(value bool) *ImportMismatchApplyConfiguration {
+	b.Repairing = &value
 	return b
 }

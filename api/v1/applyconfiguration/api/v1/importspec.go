@@ -19,6 +19,10 @@ type ImportSpecApplyConfiguration struct {
 	Method *apiv1.ImportMethod `json:"method,omitempty"`
 	// threads is the number of connections with which a logical copy reads the source, from 1 to 16. The default is 4.
 	Threads *int32 `json:"threads,omitempty"`
+	// acceptDifferences names the objects that are imported although the check has found that their copy will differ.
+	// Each such blocker gives the name, such as shop.orders.note. shop.orders.* and shop.* cover a table's columns and a
+	// database's objects.
+	AcceptDifferences []string `json:"acceptDifferences,omitempty"`
 	// phase is how far the import may go. Check only examines the source. Follow (the default) also copies, follows and
 	// verifies it. Cutover then makes the source read-only and opens the cluster for writes.
 	Phase *apiv1.ImportPhase `json:"phase,omitempty"`
@@ -51,6 +55,16 @@ func (b *ImportSpecApplyConfiguration) WithMethod(value apiv1.ImportMethod) *Imp
 // If called multiple times, the Threads field is set to the value of the last call.
 func (b *ImportSpecApplyConfiguration) WithThreads(value int32) *ImportSpecApplyConfiguration {
 	b.Threads = &value
+	return b
+}
+
+// WithAcceptDifferences adds the given value to the AcceptDifferences field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AcceptDifferences field.
+func (b *ImportSpecApplyConfiguration) WithAcceptDifferences(values ...string) *ImportSpecApplyConfiguration {
+	for i := range values {
+		b.AcceptDifferences = append(b.AcceptDifferences, values[i])
+	}
 	return b
 }
 

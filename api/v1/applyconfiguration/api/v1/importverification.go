@@ -23,10 +23,16 @@ type ImportVerificationApplyConfiguration struct {
 	Compared *int32 `json:"compared,omitempty"`
 	// lastTable is the table after which the comparison continues.
 	LastTable *string `json:"lastTable,omitempty"`
-	// mismatches are the tables that differ. They are compared again from time to time. The comparison of further tables
-	// waits while there are 20.
+	// pending are the tables that must be compared again, for example after DDL. With more than 256, all tables are.
+	Pending []string `json:"pending,omitempty"`
+	// position is the place in the source's binlogs, as FILE:OFFSET, up to which DDL has been taken into account.
+	Position *string `json:"position,omitempty"`
+	// repairs are the last 20 objects that differed, and were copied again.
+	Repairs []ImportMismatchApplyConfiguration `json:"repairs,omitempty"`
+	// mismatches are the tables, views and stored programs that differ. The comparison of further tables waits while
+	// there are 20.
 	Mismatches []ImportMismatchApplyConfiguration `json:"mismatches,omitempty"`
-	// completionTime is when every table had been found equal.
+	// completionTime is when every table, view and stored program had been found equal. DDL removes it.
 	CompletionTime *metav1.Time `json:"completionTime,omitempty"`
 }
 
@@ -73,6 +79,37 @@ func (b *ImportVerificationApplyConfiguration) WithCompared(value int32) *Import
 // If called multiple times, the LastTable field is set to the value of the last call.
 func (b *ImportVerificationApplyConfiguration) WithLastTable(value string) *ImportVerificationApplyConfiguration {
 	b.LastTable = &value
+	return b
+}
+
+// WithPending adds the given value to the Pending field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Pending field.
+func (b *ImportVerificationApplyConfiguration) WithPending(values ...string) *ImportVerificationApplyConfiguration {
+	for i := range values {
+		b.Pending = append(b.Pending, values[i])
+	}
+	return b
+}
+
+// WithPosition sets the Position field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Position field is set to the value of the last call.
+func (b *ImportVerificationApplyConfiguration) WithPosition(value string) *ImportVerificationApplyConfiguration {
+	b.Position = &value
+	return b
+}
+
+// WithRepairs adds the given value to the Repairs field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Repairs field.
+func (b *ImportVerificationApplyConfiguration) WithRepairs(values ...*ImportMismatchApplyConfiguration) *ImportVerificationApplyConfiguration {
+	for i := range values {
+		if values[i] == nil {
+			panic("nil value passed to WithRepairs")
+		}
+		b.Repairs = append(b.Repairs, *values[i])
+	}
 	return b
 }
 

@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package content
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+)
+
+// Table is a table on one server.
+type Table struct {
+	tables.Table
+	Sum tables.Checksum
+
+	// collations are those of the table and its columns, which versions print differently in a definition.
+	collations string
+}
+
+// ReadTable reads the definition and all rows.
+func ReadTable(ctx context.Context, db tables.Querier, name tables.Name, progress func(bytes int64)) (t Table, err error) {
+	if t.Table, err = tables.Describe(ctx, db, name); err != nil {
+		return t, err
+	}
+	const where = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
+	rows, err := tables.Query(ctx, db, "SELECT 0, TABLE_COLLATION FROM information_schema.TABLES"+where+
+		" UNION ALL SELECT ORDINAL_POSITION, COLLATION_NAME FROM information_schema.COLUMNS"+where+" ORDER BY 1",
+		name.Database, name.Table, name.Database, name.Table)
+	if err != nil {
+		return t, err
+	}
+	t.collations = withoutAlias(fmt.Sprint(rows))
+	t.Sum, err = tables.Copier{Progress: progress}.SumLive(ctx, db, t.Table)
+	return t, err
+}
+
+// GeneratedDiffer is the one result of Difference that the user can accept.
+const GeneratedDiffer = "the values of a stored generated column differ"
+
+// Difference returns what certainly differs in a copy, or "". See also SameDefinition.
+func (t Table) Difference(copied Table) string {
+	switch {
+	case t.collations != copied.collations:
+		return "the columns or the collations differ"
+	case t.Sum.Rows != copied.Sum.Rows:
+		return fmt.Sprintf("the source has %d rows, and the cluster %d", t.Sum.Rows, copied.Sum.Rows)
+	case !t.Sum.SameValues(copied.Sum):
+		return "the values of at least one row differ"
+	case t.Sum.Generated != copied.Sum.Generated:
+		return GeneratedDiffer
+	}
+	return ""
+}
+
+// SameDefinition compares all but the foreign keys and the collations. Between versions, false is not certain, because
+// they print some expressions differently.
+func SameDefinition(a, b tables.Table) bool {
+	exact := len(a.Limits)+len(b.Limits) == 0
+	text := func(t tables.Table) []string {
+		if !exact {
+			t.Definition, _ = tables.ParseDefinition(t.Shown, t.Name.Database) // Describe has parsed it
+		}
+		return normalTable(CreateAs(t, tables.Name{}))
+	}
+	return slices.Equal(text(a), text(b))
+}
+
+// SameForeignKeys compares the foreign keys of two tables.
+func SameForeignKeys(a, b tables.Table) bool {
+	defaults := strings.NewReplacer(" ON DELETE RESTRICT", "", " ON DELETE NO ACTION", "", " ON UPDATE RESTRICT", "", " ON UPDATE NO ACTION", "")
+	keys := func(t tables.Table) (list []string) {
+		for _, key := range t.Definition.ForeignKeys {
+			statement := key.Add(t.Name)
+			_, columns, _ := strings.Cut(statement, "` FOREIGN KEY ")
+			// MySQL 8.0 and later correct the letter case of column names.
+			list = append(list, key.Name+key.Parent.String()+strings.ToLower(defaults.Replace(columns)))
+		}
+		slices.Sort(list)
+		return list
+	}
+	return slices.Equal(keys(a), keys(b))
+}
+
+// CreateAs returns the Portable statement for another name, without foreign keys.
+func CreateAs(t tables.Table, name tables.Name) string {
+	t.Statement = t.Definition.Create(name, func(check string) string { return check })
+	return Portable(t)
+}
