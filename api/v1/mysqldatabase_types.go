@@ -146,7 +146,7 @@ type SQLObjectStatus struct {
 	// +optional
 	LastDrift string `json:"lastDrift,omitempty"`
 
-	// conditions holds the condition Ready, and possibly DatabaseMissing or InitialSQLApplied.
+	// conditions holds the condition Ready, and possibly DatabaseMissing, DatabaseShared or InitialSQLApplied.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8

@@ -64,6 +64,16 @@ type MySQLTableRestoreSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Target",order=4
 	Target *RecoveryTarget `json:"target,omitempty"`
+
+	// shareWith names the tenants' namespaces that may gain access to the restored data. The restore fails if any other
+	// tenant could read a copy but not its original.
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MinLength=1
+	// +kubebuilder:validation:items:MaxLength=63
+	// +listType=atomic
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Share with namespaces",order=5
+	ShareWith []string `json:"shareWith,omitempty"`
 }
 
 // RestoreObject is a table or a whole database. Names are written without quotes.

@@ -42,6 +42,10 @@ const (
 	// does not affect Ready, because the application may create the database.
 	//   - True: the message names the databases. Reason UnknownDatabase.
 	ConditionDatabaseMissing ConditionType = "DatabaseMissing"
+	// ConditionDatabaseShared is present on a MySQLUser while it may write to a database of a tenant other than its own
+	// namespace. It does not affect Ready, because that may be intended.
+	//   - True: the message names up to ten databases. Reason OwnedByTenant.
+	ConditionDatabaseShared ConditionType = "DatabaseShared"
 )
 
 // Reasons of the condition DatabaseMissing.
@@ -49,4 +53,11 @@ const (
 	// ReasonUnknownDatabase means that a client that selects the database gets error 1049. Correct its name in
 	// spec.grants, or create it.
 	ReasonUnknownDatabase Reason = "UnknownDatabase"
+)
+
+// Reasons of the condition DatabaseShared.
+const (
+	// ReasonOwnedByTenant means that another namespace can read what the user writes to the database. Narrow spec.grants
+	// unless that is intended.
+	ReasonOwnedByTenant Reason = "OwnedByTenant"
 )

@@ -124,6 +124,9 @@ func (s session) restore(ctx context.Context, c *mysqlv1.MySQLCluster, o restore
 	if o.selectsTables() {
 		return s.restoreTables(ctx, c, o)
 	}
+	if len(o.shareWith) > 0 {
+		return errors.New("--share-with needs --table or --database")
+	}
 	if o.to != "" {
 		return s.restoreToNewCluster(ctx, c, o)
 	}

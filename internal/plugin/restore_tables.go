@@ -18,13 +18,14 @@ import (
 
 // tableOptions are the flags that limit a restore to tables or databases.
 type tableOptions struct {
-	tables, databases []string
-	as                string
+	tables, databases, shareWith []string
+	as                           string
 }
 
 func (o *tableOptions) addTableFlags(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&o.tables, "table", nil, "Restore this DATABASE.TABLE into the running cluster. May be repeated.")
 	flags.StringArrayVar(&o.databases, "database", nil, "Restore this database into the running cluster. May be repeated.")
+	flags.StringArrayVar(&o.shareWith, "share-with", nil, "Let this tenant's `namespace` read restored tables that were not its own. May be repeated.")
 	flags.StringVar(&o.as, "as", "", "With one --table or --database, the name that it gets. Otherwise the user to impersonate.")
 }
 
@@ -101,6 +102,7 @@ func (s session) restoreTables(ctx context.Context, c *mysqlv1.MySQLCluster, o r
 	}
 	restore := &mysqlv1.MySQLTableRestore{ObjectMeta: s.newObjectMeta(c, ""), Spec: mysqlv1.MySQLTableRestoreSpec{
 		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Objects: objects, BackupRef: o.backupRef(), Target: o.target(),
+		ShareWith: o.shareWith,
 	}}
 	if err := s.api.Create(ctx, restore, client.FieldOwner(fieldOwner)); err != nil {
 		return fmt.Errorf("create MySQLTableRestore: %w", err)

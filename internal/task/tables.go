@@ -25,6 +25,8 @@ type Tables struct {
 	// ClusterUID is the timeline that the instances must have.
 	ClusterUID string   `json:"clusterUID"`
 	Objects    []Object `json:"objects,omitempty"`
+	// ShareWith are the tenants that may read the copies although they could not read the originals.
+	ShareWith []string `json:"shareWith,omitempty"`
 	// CapacityBytes is the size that every instance's volume has or may grow to. It is zero if unknown.
 	CapacityBytes int64 `json:"capacityBytes,omitempty"`
 	// PasswordFile holds the password of naming.AccountLoader.

@@ -44,6 +44,17 @@ func (l Limit) Excess(have []Privilege, server Server) []Privilege {
 	return slices.DeleteFunc(slices.Clone(have), func(p Privilege) bool { return server.Gives(l, p) || server.givesToCreator(l, p) })
 }
 
+// Tenant is what a server has recorded for a namespace.
+type Tenant struct {
+	Databases []string
+	Allowed   []Grant
+}
+
+// Reads reports whether the limit allows reading a table, or a whole database if table is empty.
+func (l Limit) Reads(database, table string, server Server) bool {
+	return server.Gives(l, Privilege{Target{Level: Table, Schema: database, Object: table}, "SELECT"})
+}
+
 // CheckTenantName returns why a tenant cannot give a name to a database or an account, or nil. Other characters could
 // make two names equal in one of MySQL's collations, or one name a pattern for the system schemas.
 func CheckTenantName(name string) error {

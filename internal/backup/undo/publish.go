@@ -87,6 +87,9 @@ func (l *load) rename(ctx context.Context, conn *sql.Conn) error {
 	if err := l.createDatabases(ctx, conn); err != nil {
 		return err
 	}
+	if err := l.checkReaders(ctx, conn); err != nil { // until the databases existed, a tenant could take their names
+		return err
+	}
 	marker := l.staging().marker(markerLoading).String()
 	locks, renames := []string{marker + " WRITE"}, []string{marker + " TO " + l.staging().marker(markerPublished).String()}
 	for _, i := range l.items {

@@ -121,6 +121,9 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	if err := checkTargets(ctx, p.DB, l.Task.Objects); err != nil {
 		return err
 	}
+	if err := l.checkReaders(ctx, p.DB); err != nil {
+		return err
+	}
 	if err := l.checkRoom(ctx, p); err != nil {
 		return err
 	}

@@ -46,6 +46,7 @@ func TestRestoreOnRealServers(t *testing.T) {
 		{"foreign keys that lead elsewhere are reported", e.strayKeys},
 		{"a table that replicas would refuse is not created", e.wideTable},
 		{"bad input changes nothing", e.badInput},
+		{"rows stay with their owner", e.rowsStayWithOwner},
 		{"a copy continues after the primary was read-only", e.continuesAfterReadOnly},
 		{"a changed copy is not published", e.changedCopy},
 		{"a target that appears meanwhile is kept", e.lateTarget},

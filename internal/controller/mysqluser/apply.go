@@ -86,6 +86,7 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 		return reply.GetChanges(), err
 	}
 	reportMissing(user, reply.GetMissingDatabases(), k.Clock.Now())
+	reportShared(user, reply.GetSharedDatabases(), k.Clock.Now())
 	return reply.GetChanges(), report(user, connection, reply)
 }
 
@@ -174,6 +175,19 @@ func reportMissing(user *mysqlv1.MySQLUser, databases []string, now time.Time) {
 	}
 	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, kube.Condition{
 		Type: mysqlv1.ConditionDatabaseMissing, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonUnknownDatabase, Message: message,
+	}, user.Generation, now)
+}
+
+// reportShared sets or removes the condition DatabaseShared.
+func reportShared(user *mysqlv1.MySQLUser, databases []string, now time.Time) {
+	if len(databases) == 0 {
+		meta.RemoveStatusCondition(&user.Status.Conditions, string(mysqlv1.ConditionDatabaseShared))
+		return
+	}
+	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, kube.Condition{
+		Type: mysqlv1.ConditionDatabaseShared, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonOwnedByTenant,
+		Message: "this user may write to databases that another namespace owns and can read, such as " + strings.Join(databases, ", ") +
+			"; narrow spec.grants unless that is intended",
 	}, user.Generation, now)
 }
 

@@ -45,6 +45,8 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"wide grants", w.testWideGrants},
 		{"acknowledging consumer", w.testAcknowledgingConsumer},
 		{"tenants", w.testTenants},
+		{"patterns of others", w.testPatternsOfOthers},
+		{"withdrawal at a standby", w.testWithdrawalAtStandby},
 		{"unavailable cluster", w.testUnavailableCluster},
 		{"uninstallation", w.testUninstallation}, // deletes a CRD, so it comes last
 	} {

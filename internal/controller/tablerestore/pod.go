@@ -44,7 +44,7 @@ func (s *state) pod(name string, kind task.Kind, platform resources.Platform) ba
 func (s *state) attemptPod(backup *mysqlv1.MySQLBackup, platform resources.Platform) backuppod.Pod {
 	pod := s.pod(attemptName(s.restore), task.KindTables, platform)
 	pod.Retained = true // see releaseJob
-	pod.Task.Tables.Attempt = int(s.restore.Status.Attempts)
+	pod.Task.Tables.Attempt, pod.Task.Tables.ShareWith = int(s.restore.Status.Attempts), s.restore.Spec.ShareWith
 	for _, o := range s.restore.Spec.Objects {
 		pod.Task.Tables.Objects = append(pod.Task.Tables.Objects, task.Object(o))
 	}

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"time"
 
@@ -23,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
@@ -50,7 +52,7 @@ type reconciler struct {
 }
 
 // Reconcile checks the tenants of one cluster. A cluster that has none and allows none is checked again only when its
-// spec or its primary changes, which includes a restore.
+// spec or its primary changes, which includes a restore. A standby can get tenants from the other site at any time.
 func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	cluster := &mysqlv1.MySQLCluster{}
 	if err := r.Client.Get(ctx, request.NamespacedName, cluster); err != nil {
@@ -58,10 +60,9 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
 	tenants, err := r.restrict(ctx, cluster)
-	_, unavailable := errors.AsType[*sqlobject.NotReadyError](err)
-	shared := tenants > 0 || len(cluster.Spec.AllowedNamespaces) > 0
+	shared := tenants > 0 || mayHaveTenants(cluster)
 	switch {
-	case unavailable, !shared && (err == nil || status.Code(err) == codes.Unimplemented):
+	case !shared && (err == nil || status.Code(err) == codes.Unimplemented):
 		r.applied.Delete(request)
 		return ctrl.Result{}, nil
 	case err == nil:
@@ -73,6 +74,10 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		r.warn(cluster, last, err)
 	}
 	return ctrl.Result{RequeueAfter: kube.Jitter(checkInterval)}, nil
+}
+
+func mayHaveTenants(cluster *mysqlv1.MySQLCluster) bool {
+	return len(cluster.Spec.AllowedNamespaces) > 0 || cluster.Spec.Sites != nil && cluster.Status.HA != nil && cluster.Status.HA.Following
 }
 
 func (r *reconciler) warn(cluster *mysqlv1.MySQLCluster, applied any, err error) {
@@ -89,15 +94,20 @@ func (r *reconciler) warn(cluster *mysqlv1.MySQLCluster, applied any, err error)
 // restrict returns the number of namespaces that have taken names.
 func (r *reconciler) restrict(ctx context.Context, cluster *mysqlv1.MySQLCluster) (int, error) {
 	primary, err := r.PrimaryOf(cluster.Name, cluster)
-	if err != nil {
-		return 0, err
+	if _, unavailable := errors.AsType[*sqlobject.NotReadyError](err); unavailable {
+		return r.restrictReadOnly(ctx, cluster, nil)
+	} else if err != nil {
+		return r.restrictReadOnly(ctx, cluster, err)
 	}
 	call, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
-	request := &wire.TenantsRequest{Term: primary.Term}
+	request := &wire.TenantsRequest{Term: primary.Term, ClusterNamespace: cluster.Namespace}
 	found, err := primary.Accounts.ListTenants(call, request)
+	if err != nil {
+		return r.restrictReadOnly(ctx, cluster, err)
+	}
 	if len(found.GetNamespaces()) == 0 {
-		return 0, err
+		return 0, nil
 	}
 	err = r.WithLatestPermissions(call, cluster, func(latest *mysqlv1.MySQLCluster) error {
 		unread := r.addPermissions(call, latest, found.GetNamespaces(), request)
@@ -105,9 +115,29 @@ func (r *reconciler) restrict(ctx context.Context, cluster *mysqlv1.MySQLCluster
 		if changes := reply.GetChanges(); len(changes) > 0 {
 			r.Events.Publish(cluster, []events.Event{events.TenantRestricted(changes)})
 		}
+		if overlaps := reply.GetOverlaps(); len(overlaps) > 0 {
+			r.Events.Publish(cluster, []events.Event{events.TenantDatabaseShared(overlaps)})
+		}
 		return cmp.Or(err, unread)
 	})
-	return len(found.GetNamespaces()), cmp.Or(err, r.endSessions(ctx, cluster, request.GetWithdrawn()))
+	_, failed := r.endSessions(ctx, cluster, request.GetWithdrawn())
+	return len(found.GetNamespaces()), cmp.Or(err, failed)
+}
+
+// restrictReadOnly only ends sessions. It is for a cluster whose accounts cannot be changed, such as a standby. cause
+// is the primary's error, if it should have accepted the request.
+func (r *reconciler) restrictReadOnly(ctx context.Context, cluster *mysqlv1.MySQLCluster, cause error) (int, error) {
+	_, hadTenants := r.applied.Load(ctrl.Request{NamespacedName: client.ObjectKeyFromObject(cluster)})
+	if cluster.Annotations[naming.AnnotationPaused] == "true" || !hadTenants && !mayHaveTenants(cluster) {
+		return 0, cause
+	}
+	namespaces, err := r.endSessions(ctx, cluster, nil)
+	request := &wire.TenantsRequest{}
+	unread := r.addPermissions(ctx, cluster, namespaces, request)
+	if withdrawn := request.GetWithdrawn(); len(withdrawn) > 0 {
+		_, err = r.endSessions(ctx, cluster, withdrawn)
+	}
+	return len(namespaces), cmp.Or(cause, err, unread)
 }
 
 // addPermissions adds what each namespace may do to a request. A namespace that cannot be read is left out.
@@ -127,17 +157,20 @@ func (r *reconciler) addPermissions(ctx context.Context, cluster *mysqlv1.MySQLC
 
 // endSessions is repeated at each check, because a replica admits a locked account until it has applied the lock. An
 // instance whose mysqld is not running has no sessions, and the cluster's status reports one that cannot be reached.
-func (r *reconciler) endSessions(ctx context.Context, cluster *mysqlv1.MySQLCluster, withdrawn []string) error {
+// It returns the tenants that the instances know.
+func (r *reconciler) endSessions(ctx context.Context, cluster *mysqlv1.MySQLCluster, withdrawn []string) ([]string, error) {
 	ctx, cancel := context.WithTimeout(ctx, instanceTimeout)
 	defer cancel()
 	names := sqlobject.InstanceNames(cluster)
-	errs := make([]error, len(names))
+	errs, tenants := make([]error, len(names)), make([][]string, len(names))
 	var calls sync.WaitGroup
 	for i, name := range names {
 		calls.Go(func() {
 			accounts, err := r.Instances.Accounts(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: name})
 			if err == nil {
-				_, err = accounts.EndTenantSessions(ctx, &wire.TenantsRequest{Withdrawn: withdrawn})
+				var reply *wire.TenantsReply
+				reply, err = accounts.EndTenantSessions(ctx, &wire.TenantsRequest{Withdrawn: withdrawn})
+				tenants[i] = reply.GetNamespaces()
 			}
 			if code := status.Code(err); err != nil && code != codes.Unavailable {
 				errs[i] = fmt.Errorf("end sessions on %s: %w", name, err)
@@ -145,5 +178,5 @@ func (r *reconciler) endSessions(ctx context.Context, cluster *mysqlv1.MySQLClus
 		})
 	}
 	calls.Wait()
-	return cmp.Or(errs...)
+	return slices.Compact(slices.Sorted(slices.Values(slices.Concat(tenants...)))), cmp.Or(errs...)
 }

@@ -97,6 +97,9 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 		if reply.MissingDatabases, err = session.MissingDatabases(ctx, want.Grants); err != nil {
 			return err
 		}
+		if reply.SharedDatabases, err = session.SharedDatabases(ctx, want.Account); err != nil {
+			return err
+		}
 		reply.GtidExecuted, err = session.Executed(ctx)
 		return err
 	})

@@ -74,13 +74,18 @@ func (s *service) RestrictTenants(ctx context.Context, r *wire.TenantsRequest) (
 		}
 		for _, namespace := range r.GetWithdrawn() {
 			add(session.LockTenant(ctx, namespace))
-			// The events of a locked account still run with its privileges.
+			// The routines and triggers of a locked account still run with its privileges.
 			add(session.RestrictTenant(ctx, admin.Requester{Namespace: namespace, Tenant: true}))
 		}
+		selected := []string{r.GetClusterNamespace()}
 		for _, tenant := range r.GetAllowed() {
+			selected = append(selected, tenant.GetNamespace())
 			add(session.RestrictTenant(ctx, requesterOf(tenant)))
 		}
-		return cmp.Or(first, session.SyncTenantDefiners(ctx))
+		first = cmp.Or(first, session.RecordWithdrawn(ctx, r.GetWithdrawn(), selected), session.SyncTenantDefiners(ctx))
+		overlaps, err := session.PatternOverlaps(ctx)
+		reply.Overlaps = overlaps
+		return cmp.Or(first, err)
 	})
 }
 
@@ -97,8 +102,9 @@ func (s *service) EndTenantSessions(ctx context.Context, r *wire.TenantsRequest)
 	defer session.Close()
 	s.ending.Lock()
 	defer s.ending.Unlock()
-	if err := session.EndTenantSessions(ctx, r.GetWithdrawn(), &s.restrictions); err != nil {
+	namespaces, err := session.Tenants(ctx)
+	if err = cmp.Or(session.EndTenantSessions(ctx, r.GetWithdrawn(), &s.restrictions), err); err != nil {
 		return nil, status.Error(codes.FailedPrecondition, err.Error())
 	}
-	return &wire.TenantsReply{}, nil
+	return &wire.TenantsReply{Namespaces: namespaces}, nil
 }

@@ -28,6 +28,8 @@ type event struct {
 	status string
 	// lastAltered is in Unix seconds. Replication preserves it, so it identifies one version of the event.
 	lastAltered int64
+	// withdrawn is true if the event belongs to a tenant that the cluster no longer selects.
+	withdrawn bool
 	// The remaining fields are attributes that ALTER EVENT may take from the session.
 	definer, sqlMode, timeZone, characterSet, collation string
 }
@@ -46,6 +48,9 @@ type plan struct {
 	enable, disable []event
 	store           []record
 	remove          []eventID
+	// suspend are the enabled events of withdrawn tenants. They get the status of a replicated event and keep their
+	// records, so they resume as after a promotion. suspendStored must wait for their records in store.
+	suspend, suspendStored []event
 	// unrecorded are replicated events whose state on the previous primary is unknown. They do not run.
 	unrecorded []eventID
 }
@@ -64,6 +69,8 @@ func decide(events []event, records []record, cluster string, now int64) plan {
 			p.restore(e, r, cluster)
 		case e.status != statusEnabled && e.status != statusDisabled:
 			p.unrecorded = append(p.unrecorded, e.eventID)
+		case e.withdrawn && e.status == statusEnabled: // it does not wait, because an event can alter itself every second
+			p.store, p.suspendStored = append(p.store, record{e.eventID, true, e.lastAltered, cluster}), append(p.suspendStored, e)
 		// Another change within the same second would look like the same version, so the record waits for the next one.
 		case e.lastAltered != now:
 			p.store = append(p.store, record{e.eventID, e.status == statusEnabled, e.lastAltered, cluster})
@@ -85,8 +92,10 @@ func (p *plan) restore(e event, r record, cluster string) {
 	case runs && e.status == statusDisabled: // mysqld disables an event whose schedule has ended
 		r.enabled = false
 		p.store = append(p.store, r)
-	case runs && e.status != statusEnabled:
+	case runs && !e.withdrawn && e.status != statusEnabled:
 		p.enable = append(p.enable, e)
+	case runs && e.withdrawn && e.status == statusEnabled:
+		p.suspend = append(p.suspend, e)
 	case !runs && e.status != statusDisabled:
 		p.disable = append(p.disable, e)
 	case own && r.cluster != cluster: // the other site needs the group, and this one its name once it leaves the group

@@ -34,6 +34,9 @@ const (
 	off = "OFF"
 )
 
+// suspend gives an event the status that it has on a replica. MySQL 8.0 lacks DISABLE ON REPLICA.
+const suspend = "DISABLE ON SLAVE"
+
 // New returns the component. cluster identifies the cluster in the records, and differs in a restored copy.
 func New(paths layout.Paths, cluster string) component.Registration {
 	k := &keeper{paths: paths, cluster: cluster, gauge: prometheus.NewGauge(prometheus.GaugeOpts{
@@ -156,14 +159,18 @@ func (k *keeper) lead(ctx context.Context, log logr.Logger, s session, primary *
 	if err := alterAll(ctx, log, s, p.disable, "DISABLE"); err != nil {
 		return err
 	}
-	err = errors.Join(alterAll(ctx, log, s, p.enable, "ENABLE"), k.applySetting(ctx, s, primary.GetStartId()))
+	err = errors.Join(alterAll(ctx, log, s, p.suspend, suspend), alterAll(ctx, log, s, p.enable, "ENABLE"),
+		k.applySetting(ctx, s, primary.GetStartId()))
 	if primary.GetSourceEnabled() && primary.GetClients() < primary.GetWaitFor() {
 		return err // the commit would wait, and keep the primary from closing
 	}
 	if len(p.store) > 0 && !state.hasTable {
 		err = errors.Join(err, s.createTable(ctx))
 	}
-	return errors.Join(err, s.store(ctx, p))
+	if unstored := s.store(ctx, p); unstored != nil {
+		return errors.Join(err, unstored)
+	}
+	return errors.Join(err, alterAll(ctx, log, s, p.suspendStored, suspend))
 }
 
 func (k *keeper) plan(ctx context.Context, s session, state server) (plan, error) {

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
@@ -46,10 +47,18 @@ func (s session) begin(ctx context.Context) (state server, err error) {
 }
 
 func (s session) events(ctx context.Context) ([]event, error) {
-	return queryAll(ctx, s, `SELECT EVENT_SCHEMA, EVENT_NAME, STATUS, FLOOR(UNIX_TIMESTAMP(LAST_ALTERED)), DEFINER, SQL_MODE,
+	events, err := queryAll(ctx, s, `SELECT EVENT_SCHEMA, EVENT_NAME, STATUS, FLOOR(UNIX_TIMESTAMP(LAST_ALTERED)), DEFINER, SQL_MODE,
 		TIME_ZONE, CHARACTER_SET_CLIENT, COLLATION_CONNECTION FROM information_schema.EVENTS`, func(e *event) []any {
 		return []any{&e.schema, &e.name, &e.status, &e.lastAltered, &e.definer, &e.sqlMode, &e.timeZone, &e.characterSet, &e.collation}
 	})
+	if len(events) == 0 {
+		return nil, err
+	}
+	withdrawn, err := admin.ReadWithdrawn(ctx, s)
+	for i, e := range events {
+		events[i].withdrawn = withdrawn.HasEvent(e.schema, e.definer)
+	}
+	return events, err
 }
 
 func (s session) records(ctx context.Context) ([]record, error) {

@@ -87,12 +87,13 @@ func (x *Requester) GetAllowedGrants() []*UserGrant {
 }
 
 type TenantsRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Term          *PrimaryTerm           `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
-	Allowed       []*Requester           `protobuf:"bytes,2,rep,name=allowed,proto3" json:"allowed,omitempty"`
-	Withdrawn     []string               `protobuf:"bytes,3,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"` // namespaces
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	state            protoimpl.MessageState `protogen:"open.v1"`
+	Term             *PrimaryTerm           `protobuf:"bytes,1,opt,name=term,proto3" json:"term,omitempty"`
+	Allowed          []*Requester           `protobuf:"bytes,2,rep,name=allowed,proto3" json:"allowed,omitempty"`
+	Withdrawn        []string               `protobuf:"bytes,3,rep,name=withdrawn,proto3" json:"withdrawn,omitempty"`                                       // namespaces
+	ClusterNamespace string                 `protobuf:"bytes,4,opt,name=cluster_namespace,json=clusterNamespace,proto3" json:"cluster_namespace,omitempty"` // never withdrawn, although a restored backup can have it as a tenant
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *TenantsRequest) Reset() {
@@ -146,10 +147,18 @@ func (x *TenantsRequest) GetWithdrawn() []string {
 	return nil
 }
 
+func (x *TenantsRequest) GetClusterNamespace() string {
+	if x != nil {
+		return x.ClusterNamespace
+	}
+	return ""
+}
+
 type TenantsReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespaces    []string               `protobuf:"bytes,1,rep,name=namespaces,proto3" json:"namespaces,omitempty"`
-	Changes       []string               `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"` // what was changed, for users
+	Changes       []string               `protobuf:"bytes,2,rep,name=changes,proto3" json:"changes,omitempty"`   // what was changed, for users
+	Overlaps      []string               `protobuf:"bytes,3,rep,name=overlaps,proto3" json:"overlaps,omitempty"` // the accounts whose patterns write to a tenant's database, for users
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -194,6 +203,13 @@ func (x *TenantsReply) GetNamespaces() []string {
 func (x *TenantsReply) GetChanges() []string {
 	if x != nil {
 		return x.Changes
+	}
+	return nil
+}
+
+func (x *TenantsReply) GetOverlaps() []string {
+	if x != nil {
+		return x.Overlaps
 	}
 	return nil
 }
@@ -586,6 +602,7 @@ type UserReply struct {
 	MissingDatabases   []string `protobuf:"bytes,7,rep,name=missing_databases,json=missingDatabases,proto3" json:"missing_databases,omitempty"`
 	Withheld           []string `protobuf:"bytes,8,rep,name=withheld,proto3" json:"withheld,omitempty"`                                                // the grants that the tenant may not have, for users
 	ReplicationRevoked bool     `protobuf:"varint,9,opt,name=replication_revoked,json=replicationRevoked,proto3" json:"replication_revoked,omitempty"` // a client of the account has acknowledged commits at this revision
+	SharedDatabases    []string `protobuf:"bytes,10,rep,name=shared_databases,json=sharedDatabases,proto3" json:"shared_databases,omitempty"`          // those of other tenants to which the account may write
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -683,6 +700,13 @@ func (x *UserReply) GetReplicationRevoked() bool {
 	return false
 }
 
+func (x *UserReply) GetSharedDatabases() []string {
+	if x != nil {
+		return x.SharedDatabases
+	}
+	return nil
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
@@ -691,16 +715,18 @@ const file_accounts_proto_rawDesc = "" +
 	"\tRequester\x12\x1c\n" +
 	"\tnamespace\x18\x01 \x01(\tR\tnamespace\x12\x16\n" +
 	"\x06tenant\x18\x02 \x01(\bR\x06tenant\x12A\n" +
-	"\x0eallowed_grants\x18\x03 \x03(\v2\x1a.keelson.wire.v1.UserGrantR\rallowedGrants\"\x96\x01\n" +
+	"\x0eallowed_grants\x18\x03 \x03(\v2\x1a.keelson.wire.v1.UserGrantR\rallowedGrants\"\xc3\x01\n" +
 	"\x0eTenantsRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x124\n" +
 	"\aallowed\x18\x02 \x03(\v2\x1a.keelson.wire.v1.RequesterR\aallowed\x12\x1c\n" +
-	"\twithdrawn\x18\x03 \x03(\tR\twithdrawn\"H\n" +
+	"\twithdrawn\x18\x03 \x03(\tR\twithdrawn\x12+\n" +
+	"\x11cluster_namespace\x18\x04 \x01(\tR\x10clusterNamespace\"d\n" +
 	"\fTenantsReply\x12\x1e\n" +
 	"\n" +
 	"namespaces\x18\x01 \x03(\tR\n" +
 	"namespaces\x12\x18\n" +
-	"\achanges\x18\x02 \x03(\tR\achanges\"D\n" +
+	"\achanges\x18\x02 \x03(\tR\achanges\x12\x1a\n" +
+	"\boverlaps\x18\x03 \x03(\tR\boverlaps\"D\n" +
 	"\vPrimaryTerm\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12\x14\n" +
@@ -733,7 +759,7 @@ const file_accounts_proto_rawDesc = "" +
 	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\x128\n" +
 	"\trequester\x18\t \x01(\v2\x1a.keelson.wire.v1.RequesterR\trequester\x12\x1a\n" +
 	"\brevision\x18\n" +
-	" \x01(\tR\brevision\"\xd1\x02\n" +
+	" \x01(\tR\brevision\"\xfc\x02\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
@@ -743,7 +769,9 @@ const file_accounts_proto_rawDesc = "" +
 	"\rgtid_executed\x18\x06 \x01(\tR\fgtidExecuted\x12+\n" +
 	"\x11missing_databases\x18\a \x03(\tR\x10missingDatabases\x12\x1a\n" +
 	"\bwithheld\x18\b \x03(\tR\bwithheld\x12/\n" +
-	"\x13replication_revoked\x18\t \x01(\bR\x12replicationRevoked2\x86\x05\n" +
+	"\x13replication_revoked\x18\t \x01(\bR\x12replicationRevoked\x12)\n" +
+	"\x10shared_databases\x18\n" +
+	" \x03(\tR\x0fsharedDatabases2\x86\x05\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +

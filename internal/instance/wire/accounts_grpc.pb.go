@@ -56,6 +56,7 @@ type AccountsClient interface {
 	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
 	RestrictTenants(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
 	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
+	// From release 0.5.0, it also returns the namespaces.
 	EndTenantSessions(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
 }
 
@@ -170,6 +171,7 @@ type AccountsServer interface {
 	// RestrictTenants locks the accounts of withdrawn namespaces, and revokes what the others may not have.
 	RestrictTenants(context.Context, *TenantsRequest) (*TenantsReply, error)
 	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
+	// From release 0.5.0, it also returns the namespaces.
 	EndTenantSessions(context.Context, *TenantsRequest) (*TenantsReply, error)
 	mustEmbedUnimplementedAccountsServer()
 }

@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // owners is the replicated table of the names that tenants have taken (ADR 0070). It is created with its first row.
@@ -47,10 +48,16 @@ type TakenError struct {
 	Name
 	// Owner is the namespace that has the name. Tenants are not told.
 	Owner string
+	// Granted is true if only the privileges of another account refer to the name.
+	Granted bool
 }
 
 // Error names the cause and the remedy.
 func (e *TakenError) Error() string {
+	if e.Granted {
+		return fmt.Sprintf("an account outside this namespace may write to a database named %s, possibly through a pattern; "+
+			"recreate this object with another spec.name, or ask the cluster's owner to narrow that grant", e.Text)
+	}
 	if e.Owner != "" {
 		return fmt.Sprintf("the %s name %s belongs to namespace %s; recreate this object with another spec.name, or release the name as docs/sharing.md describes",
 			e.Kind, e.Text, e.Owner)
@@ -61,12 +68,18 @@ func (e *TakenError) Error() string {
 
 // queryOwners runs a query that reads the table of owners. It returns no rows if the table does not exist.
 func (s *Session) queryOwners(ctx context.Context, query string, args ...any) ([][]string, error) {
-	rows, err := s.query(ctx, `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = 'keelson_owners'`)
+	return queryIfExists(ctx, s.conn, owners, query, args...)
+}
+
+// queryIfExists runs a query that reads one of the operator's tables, and returns no rows if that does not exist.
+func queryIfExists(ctx context.Context, db resultset.Querier, table, query string, args ...any) ([][]string, error) {
+	rows, err := resultset.Strings(ctx, db, `SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = ?`,
+		strings.TrimPrefix(table, "mysql."))
 	if len(rows) > 0 {
-		rows, err = s.query(ctx, query, args...)
+		rows, err = resultset.Strings(ctx, db, query, args...)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("read %s: %w", owners, err)
+		return nil, fmt.Errorf("read %s: %w", table, err)
 	}
 	return rows, nil
 }
@@ -84,7 +97,7 @@ func (s *Session) Owns(ctx context.Context, r Requester, name Name) (bool, error
 	case r.Tenant:
 		return false, &TakenError{Name: name}
 	default:
-		return false, &TakenError{name, owner}
+		return false, &TakenError{Name: name, Owner: owner}
 	}
 }
 
@@ -97,14 +110,19 @@ func (s *Session) WithName(ctx context.Context, r Requester, name Name, apply fu
 	case owns:
 		return apply()
 	}
-	if err := s.checkUnused(ctx, name); err != nil {
+	if err := s.checkUnused(ctx, r, name); err != nil {
 		return err
 	}
 	if err := s.record(ctx, r, name); err != nil {
 		return err
 	}
-	err := apply()
-	if _, refused := errors.AsType[*RefusedError](err); refused {
+	// A table restore creates its database and then reads the owners. Without a second check, both could succeed.
+	err := s.checkUnused(ctx, r, name)
+	_, taken := errors.AsType[*TakenError](err)
+	if err == nil {
+		err = apply()
+	}
+	if _, refused := errors.AsType[*RefusedError](err); refused || taken {
 		// The tenant has not created it, and must not get what someone else creates under this name.
 		return errors.Join(err, s.write(ctx, "release the name", `DELETE FROM `+owners+
 			` WHERE kind = `+mysql.Quote(name.Kind)+` AND name = `+mysql.Quote(name.Text)))
@@ -131,12 +149,9 @@ func (s *Session) record(ctx context.Context, r Requester, name Name) error {
 
 // checkUnused also counts names that are only referred to. An application that may create a database would put its
 // data into the tenant's, and a new account would become the definer of others' stored objects.
-func (s *Session) checkUnused(ctx context.Context, name Name) error {
+func (s *Session) checkUnused(ctx context.Context, r Requester, name Name) error {
 	is := " = " + mysql.Quote(strings.ToLower(name.Text))
-	uses := []string{
-		`information_schema.SCHEMATA WHERE LOWER(SCHEMA_NAME)` + is,
-		`mysql.db WHERE Create_priv = 'Y' AND LOWER(REPLACE(Db, '\\', ''))` + is,
-	}
+	uses := []string{`information_schema.SCHEMATA WHERE LOWER(SCHEMA_NAME)` + is}
 	if name.Kind == KindUser {
 		uses = []string{`mysql.user WHERE LOWER(User)` + is}
 		for _, table := range []string{"TRIGGERS", "VIEWS", "ROUTINES", "EVENTS"} {
@@ -149,6 +164,9 @@ func (s *Session) checkUnused(ctx context.Context, name Name) error {
 	}
 	if len(rows) > 0 {
 		return &TakenError{Name: name}
+	}
+	if name.Kind == KindDatabase {
+		return s.checkNoWriter(ctx, r, name)
 	}
 	return nil
 }

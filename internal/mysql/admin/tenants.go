@@ -156,10 +156,23 @@ type Restrictions struct {
 	ended map[string]int64
 }
 
-// EndTenantSessions ends the sessions of the withdrawn namespaces, and once those of each namespace whose allowed
-// grants were reduced. It changes no data, so it also runs on replicas.
+// isNew reports whether the sessions of a user have not been ended for a reduction. Since counts only in the first
+// check, because a lagging instance can later apply a reduction that is older than its sessions.
+func (r *Restrictions) isNew(user string, restrictedAt int64) bool {
+	if r.ended == nil {
+		return restrictedAt > r.Since.UnixMicro()
+	}
+	return restrictedAt > r.ended[user]
+}
+
+// EndTenantSessions ends the sessions of the namespaces that are listed or recorded as withdrawn, and once those of
+// each namespace whose allowed grants were reduced. It changes no data, so it also runs on replicas.
 func (s *Session) EndTenantSessions(ctx context.Context, withdrawn []string, memory *Restrictions) error {
 	users, err := s.queryOwners(ctx, `SELECT name, namespace, restricted_at FROM `+owners+` WHERE kind = 'user'`)
+	if err != nil {
+		return err
+	}
+	recorded, err := ReadWithdrawn(ctx, s.conn)
 	if err != nil {
 		return err
 	}
@@ -167,14 +180,15 @@ func (s *Session) EndTenantSessions(ctx context.Context, withdrawn []string, mem
 	for _, row := range users {
 		name := row[0]
 		ended[name], _ = strconv.ParseInt(row[2], 10, 64) // a BIGINT
-		if slices.Contains(withdrawn, row[1]) || ended[name] > max(memory.ended[name], memory.Since.UnixMicro()) {
+		if slices.Contains(withdrawn, row[1]) || recorded[Name{KindUser, name}] || memory.isNew(name, ended[name]) {
 			end[name] = true
 		}
 	}
-	if err = s.endSessions(ctx, end); err == nil {
-		memory.ended = ended
+	if err := s.endSessions(ctx, end); err != nil {
+		return fmt.Errorf("end the sessions: %w", err)
 	}
-	return err
+	memory.ended = ended
+	return s.endEvents(ctx, recorded)
 }
 
 // endSessions reads performance_schema.threads, because the process list shows a session that runs a stored program
@@ -186,15 +200,16 @@ func (s *Session) endSessions(ctx context.Context, users map[string]bool) error 
 	sessions, err := s.query(ctx, `SELECT PROCESSLIST_ID, PROCESSLIST_USER FROM performance_schema.threads
 		WHERE PROCESSLIST_ID IS NOT NULL AND PROCESSLIST_USER IS NOT NULL AND CONNECTION_TYPE IS NOT NULL`)
 	for _, row := range sessions {
-		if !users[row[1]] {
-			continue
-		}
-		if _, failed := s.conn.ExecContext(ctx, "KILL ?", row[0]); !mysql.IsSessionGone(failed) {
-			err = errors.Join(err, failed)
+		if users[row[1]] {
+			err = errors.Join(err, s.kill(ctx, row[0]))
 		}
 	}
-	if err != nil {
-		return fmt.Errorf("end the sessions: %w", err)
+	return err
+}
+
+func (s *Session) kill(ctx context.Context, id string) error {
+	if _, err := s.conn.ExecContext(ctx, "KILL ?", id); !mysql.IsSessionGone(err) {
+		return err
 	}
 	return nil
 }

@@ -17,8 +17,9 @@ const (
 
 // Reasons of the events of a cluster that other namespaces use.
 const (
-	ReasonTenantRestricted    mysqlv1.Reason = "TenantRestricted"
-	ReasonTenantNotRestricted mysqlv1.Reason = "TenantNotRestricted"
+	ReasonTenantRestricted     mysqlv1.Reason = "TenantRestricted"
+	ReasonTenantNotRestricted  mysqlv1.Reason = "TenantNotRestricted"
+	ReasonTenantDatabaseShared mysqlv1.Reason = "TenantDatabaseShared"
 )
 
 // SQLApplied is recorded when the spec of a MySQLUser or MySQLDatabase has been applied to MySQL.
@@ -54,6 +55,12 @@ func TenantRestricted(changes []string) Event {
 // TenantNotRestricted is recorded when the accounts or sessions of other namespaces cannot be checked for two minutes.
 func TenantNotRestricted(cause string) Event {
 	return warning(ReasonTenantNotRestricted, "Restrict", "Cannot apply spec.allowedNamespaces, so a withdrawn permission may still work: %s", cause)
+}
+
+// TenantDatabaseShared is recorded while a pattern lets an account write to a database of another namespace.
+func TenantDatabaseShared(overlaps []string) Event {
+	return warning(ReasonTenantDatabaseShared, "Restrict", "Patterns let accounts write to databases that a tenant can read; "+
+		"narrow these grants unless that is intended: %s", strings.Join(overlaps, "; "))
 }
 
 // ReplicationRevoked is recorded when a MySQLUser loses REPLICATION SLAVE because its client acknowledged commits.

@@ -1616,6 +1616,12 @@ var schemaYAML = typed.YAMLObject(`types:
           elementType:
             namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreObject
           elementRelationship: atomic
+    - name: shareWith
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: target
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoveryTarget

@@ -18,6 +18,9 @@ type MySQLTableRestoreSpecApplyConfiguration struct {
 	BackupRef *ObjectReferenceApplyConfiguration `json:"backupRef,omitempty"`
 	// target is the point to restore. The default is the end of backupRef, or the latest point of the storage path.
 	Target *RecoveryTargetApplyConfiguration `json:"target,omitempty"`
+	// shareWith names the tenants' namespaces that may gain access to the restored data. The restore fails if any other
+	// tenant could read a copy but not its original.
+	ShareWith []string `json:"shareWith,omitempty"`
 }
 
 // MySQLTableRestoreSpecApplyConfiguration constructs a declarative configuration of the MySQLTableRestoreSpec type for use with
@@ -60,5 +63,15 @@ func (b *MySQLTableRestoreSpecApplyConfiguration) WithBackupRef(value *ObjectRef
 // If called multiple times, the Target field is set to the value of the last call.
 func (b *MySQLTableRestoreSpecApplyConfiguration) WithTarget(value *RecoveryTargetApplyConfiguration) *MySQLTableRestoreSpecApplyConfiguration {
 	b.Target = value
+	return b
+}
+
+// WithShareWith adds the given value to the ShareWith field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the ShareWith field.
+func (b *MySQLTableRestoreSpecApplyConfiguration) WithShareWith(values ...string) *MySQLTableRestoreSpecApplyConfiguration {
+	for i := range values {
+		b.ShareWith = append(b.ShareWith, values[i])
+	}
 	return b
 }

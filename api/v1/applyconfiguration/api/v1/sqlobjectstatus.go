@@ -24,7 +24,7 @@ type SQLObjectStatusApplyConfiguration struct {
 	LastDriftTime *metav1.Time `json:"lastDriftTime,omitempty"`
 	// lastDrift describes what the operator changed at lastDriftTime.
 	LastDrift *string `json:"lastDrift,omitempty"`
-	// conditions holds the condition Ready, and possibly DatabaseMissing or InitialSQLApplied.
+	// conditions holds the condition Ready, and possibly DatabaseMissing, DatabaseShared or InitialSQLApplied.
 	Conditions []applyconfigurationsmetav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
