@@ -201,14 +201,14 @@ func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error
 	if isTerminal(s.Streams.Out) {
 		options = append(options, "--table")
 	}
-	input := s.Streams.In
+	var input io.Reader
 	if o.execute != nil {
 		// Not as an argument: statements can contain passwords, and the API server's audit log records arguments.
-		input = strings.NewReader(*o.execute + "\n")
+		input = s.checked(ctx, t, strings.NewReader(*o.execute+"\n"))
 	} else {
 		// Without this, the client would rewrite line endings in the data and run commands such as `system` in the pod.
 		options = append(options, "--binary-mode")
-		converter := innodb.NewConverter(input, t.sqlMode)
+		converter := innodb.NewConverter(s.checked(ctx, t, s.Streams.In), t.sqlMode)
 		defer s.noteConversions(converter) // also after an error, because earlier statements stay committed
 		input = converter
 	}

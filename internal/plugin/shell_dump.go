@@ -16,6 +16,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sqlinput"
 )
 
 // gtidFilter removes the statements that mysqldump writes for --set-gtid-purged. It is only a convenience: the server
@@ -176,6 +177,29 @@ func remedyFor(number string, t shellTarget) string {
 	return ""
 }
 
+// checked returns input that ends with an error before any text that MySQL would truncate.
+func (s session) checked(ctx context.Context, t shellTarget, input io.Reader) io.Reader {
+	return sqlinput.NewReader(input, sqlinput.Session{
+		SQLMode: t.sqlMode, Database: t.database, Query: func(query string) ([]string, error) { return s.queryColumn(ctx, t, query) },
+	})
+}
+
+// queryColumn runs a query with one column in a session of its own.
+func (s session) queryColumn(ctx context.Context, t shellTarget, query string) ([]string, error) {
+	const timeout = 30 * time.Second
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	t.database = ""
+	var out bytes.Buffer
+	err := s.Exec(ctx, s.flags, t.pod, Process{
+		Command: t.client("--skip-column-names"), In: strings.NewReader(query), Out: &out, ErrOut: io.Discard,
+	})
+	if err != nil {
+		return nil, err
+	}
+	return strings.FieldsFunc(out.String(), func(r rune) bool { return r == '\n' }), nil
+}
+
 func (s session) noteConversions(c *innodb.Converter) {
 	if note := c.Note(); note != "" {
 		s.progress("Note: " + note)
@@ -194,18 +218,11 @@ WHERE CAST(d.account AS BINARY) NOT IN (SELECT CAST(CONCAT(User, '@', Host) AS B
 // warnOfMissingDefiners warns about imported objects that cannot run. They load without an error, and the application
 // would get error 1449 later.
 func (s session) warnOfMissingDefiners(ctx context.Context, t shellTarget) {
-	const timeout = 30 * time.Second
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
-	t.database = ""
-	var out bytes.Buffer
-	err := s.Exec(ctx, s.flags, t.pod, Process{
-		Command: t.client("--skip-column-names"), In: strings.NewReader(missingDefiners), Out: &out, ErrOut: io.Discard,
-	})
+	accounts, err := s.queryColumn(ctx, t, missingDefiners)
 	if err != nil {
 		s.progress("Warning: the definers of views, routines, triggers and events could not be checked: " + err.Error())
-	} else if accounts := strings.TrimSpace(out.String()); accounts != "" {
-		s.progress("Warning: views, routines, triggers or events have a definer that does not exist: " + strings.ReplaceAll(accounts, "\n", ", ") +
+	} else if len(accounts) > 0 {
+		s.progress("Warning: views, routines, triggers or events have a definer that does not exist: " + strings.Join(accounts, ", ") +
 			". They fail with error 1449 until you create the account (CREATE USER ... ACCOUNT LOCK) and grant it privileges on their database.")
 	}
 }

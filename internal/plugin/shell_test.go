@@ -191,6 +191,7 @@ func TestShellOnRealServer(t *testing.T) {
 			t.Errorf("the output is %q", r.out)
 		}
 	})
+	t.Run("stores text exactly or not at all", func(t *testing.T) { storesTextExactlyOrNotAtAll(t, s) })
 	t.Run("loads a dump with GTIDs only through the binlog", func(t *testing.T) { loadsDump(t, s) })
 	t.Run("cannot bypass replication", func(t *testing.T) {
 		for _, statement := range []string{

@@ -9,20 +9,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
-// The expressions match only at the start of a statement, so they never change data.
-var (
-	setsGTIDs   = regexp.MustCompile(`^SET @@(SESSION\.SQL_LOG_BIN|GLOBAL\.GTID_PURGED)\b`)
-	programMode = regexp.MustCompile(`^/\*!50003 SET sql_mode += '[A-Z0-9_,]*' \*/\s*$`)
-)
+// setsGTIDs matches only at the start of a statement, so it never changes data.
+var setsGTIDs = regexp.MustCompile(`^SET @@(SESSION\.SQL_LOG_BIN|GLOBAL\.GTID_PURGED)\b`)
 
-// adapt changes the statements of mysqldump that an account without global privileges cannot run, and removes the
-// default SQL mode of MySQL 5.7 that no longer exists.
+// adapt changes the statements of mysqldump that an account without global privileges cannot run.
 func adapt(statement string, mode lexer.Mode) string {
-	switch {
-	case setsGTIDs.MatchString(statement):
+	if setsGTIDs.MatchString(statement) {
 		return "DO 0"
-	case programMode.MatchString(statement):
-		return strings.NewReplacer("NO_AUTO_CREATE_USER,", "", "NO_AUTO_CREATE_USER", "").Replace(statement)
 	}
 	return withOwnDefiner(statement, mode)
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sqlinput"
 )
 
 func benchmarkDump(b *testing.B) string {
@@ -32,7 +33,7 @@ func BenchmarkConvert(b *testing.B) {
 func BenchmarkConvertAndSplit(b *testing.B) {
 	dump := benchmarkDump(b)
 	for b.Loop() {
-		s := newScanner(innodb.NewConverter(strings.NewReader(dump), ""))
+		s := newScanner(innodb.NewConverter(sqlinput.NewReader(strings.NewReader(dump), sqlinput.Session{}), ""))
 		var err error
 		for err == nil {
 			_, err = s.next()

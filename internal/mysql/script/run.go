@@ -11,6 +11,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"time"
 
@@ -18,6 +19,8 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sqlinput"
 	"github.com/keelson-dev/mysql-operator/internal/support/textfile"
 )
 
@@ -56,8 +59,15 @@ func (r Runner) Run(ctx context.Context, files []File) error {
 	db := sql.OpenDB(connector)
 	defer func() { _ = db.Close() }() // it has no connection left
 	db.SetMaxIdleConns(0)
-	var mode string
-	if err := db.QueryRowContext(ctx, readSQLMode).Scan(&mode); err != nil {
+	session := sqlinput.Session{Database: r.Database, Query: func(query string) ([]string, error) {
+		rows, err := resultset.Strings(ctx, db, query)
+		if err != nil {
+			return nil, r.explain(ctx, err)
+		}
+		return slices.Concat(rows...), nil
+	}}
+	const readSession = `SELECT @@SESSION.sql_mode, @@SESSION.character_set_client LIMIT 1`
+	if err := db.QueryRowContext(ctx, readSession).Scan(&session.SQLMode, &session.CharacterSet); err != nil {
 		return fmt.Errorf("connect to mysqld: %w", err)
 	}
 	for _, file := range files {
@@ -66,7 +76,7 @@ func (r Runner) Run(ctx context.Context, files []File) error {
 		if err != nil {
 			return fmt.Errorf("%s: %w", file.Name, err)
 		}
-		statements := newScanner(innodb.NewConverter(text, mode))
+		statements := newScanner(innodb.NewConverter(sqlinput.NewReader(text, session), session.SQLMode))
 		if err := r.runSession(ctx, db, statements); err != nil {
 			return fmt.Errorf("%s, line %d: %w", file.Name, max(statements.start, 1), err)
 		}

@@ -14,7 +14,7 @@ const maxStatement = 16 << 20
 
 var (
 	errTooLong   = errors.New("the statement is longer than 16 MiB")
-	errUnclosed  = errors.New("a quotation or comment is not closed; convert a file in sjis, gbk or big5 to UTF-8")
+	errUnclosed  = errors.New("a quotation or comment is not closed")
 	errDelimiter = errors.New("DELIMITER needs an argument of at most 15 bytes")
 )
 

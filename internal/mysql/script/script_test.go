@@ -140,6 +140,7 @@ func TestRunner(t *testing.T) {
 		expect(t, run(t, "u", "b", File{Name: "f.sql.gz", Content: cut[:len(cut)-4]}), "f.sql.gz, line 1: unexpected EOF")
 		expect(t, server.Query(t, "SELECT SUM(id) FROM b.n"), "7")
 	})
+	t.Run("stores text exactly or not at all", func(t *testing.T) { storesTextExactlyOrNotAtAll(t, server) })
 	t.Run("refuses a name of millions of parts", func(t *testing.T) {
 		content := compress(t, []byte("DO 1;\nCREATE TABLE "+strings.Repeat("a.", 8_000_000)+"a (a INT)"))
 		expect(t, run(t, "u", "b", File{Name: "f.sql.gz", Content: content}), "f.sql.gz, line 2: a table name has more than two parts")
