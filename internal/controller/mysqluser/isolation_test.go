@@ -78,6 +78,7 @@ func (w *world) testWithdrawalAtStandby(t *testing.T, g *gomega.WithT) {
 	w.failOver(t)
 	recorded := func() string { return w.mysqld.Query(t, "SELECT namespace FROM mysql.keelson_withdrawn") }
 	eventually(t, func() error { return gold.as(t, "gold", "DO 1") }).Should(gomega.MatchError(gomega.ContainSubstring("locked")))
+	eventually(t, func() error { return w.as(t, "root", "", "TABLE mysql.keelson_withdrawn") }).Should(gomega.Succeed())
 	eventually(t, recorded).Should(gomega.ContainSubstring(gold.namespace))
 	w.allow(t, allTeams)
 	eventually(t, recorded).Should(gomega.BeEmpty())
