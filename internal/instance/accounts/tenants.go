@@ -103,7 +103,7 @@ func (s *service) EndTenantSessions(ctx context.Context, r *wire.TenantsRequest)
 	s.ending.Lock()
 	defer s.ending.Unlock()
 	namespaces, err := session.Tenants(ctx)
-	if err = cmp.Or(session.EndTenantSessions(ctx, r.GetWithdrawn(), &s.restrictions), err); err != nil {
+	if err = errors.Join(session.EndTenantSessions(ctx, r.GetWithdrawn(), &s.restrictions), err); err != nil {
 		return nil, status.Error(codes.FailedPrecondition, err.Error())
 	}
 	return &wire.TenantsReply{Namespaces: namespaces}, nil

@@ -69,11 +69,8 @@ func decide(events []event, records []record, cluster string, now int64) plan {
 			p.restore(e, r, cluster)
 		case e.status != statusEnabled && e.status != statusDisabled:
 			p.unrecorded = append(p.unrecorded, e.eventID)
-		case e.withdrawn && e.status == statusEnabled: // it does not wait, because an event can alter itself every second
-			p.store, p.suspendStored = append(p.store, record{e.eventID, true, e.lastAltered, cluster}), append(p.suspendStored, e)
-		// Another change within the same second would look like the same version, so the record waits for the next one.
-		case e.lastAltered != now:
-			p.store = append(p.store, record{e.eventID, e.status == statusEnabled, e.lastAltered, cluster})
+		default:
+			p.record(e, cluster, now)
 		}
 	}
 	for _, r := range records {
@@ -84,6 +81,26 @@ func decide(events []event, records []record, cluster string, now int64) plan {
 	return p
 }
 
+// record handles an event that a user has changed on this server.
+func (p *plan) record(e event, cluster string, now int64) {
+	switch r := (record{e.eventID, e.status == statusEnabled, e.lastAltered, cluster}); {
+	case e.withdrawn && r.enabled: // it does not wait, because an event can alter itself every second
+		p.store, p.suspendStored = append(p.store, r), append(p.suspendStored, e)
+	// Another change within the same second would look like the same version, so the record waits for the next one.
+	case e.lastAltered != now:
+		p.store = append(p.store, r)
+	}
+}
+
+// toggle stops the event of a withdrawn tenant, and starts any other.
+func (p *plan) toggle(e event) {
+	if e.withdrawn {
+		p.suspend = append(p.suspend, e)
+	} else {
+		p.enable = append(p.enable, e)
+	}
+}
+
 // restore handles an event that no user has changed since it was recorded. A record of another cluster came with a
 // backup. Its event stays disabled, because it might delete the very rows that the copy was made to recover.
 func (p *plan) restore(e event, r record, cluster string) {
@@ -92,10 +109,8 @@ func (p *plan) restore(e event, r record, cluster string) {
 	case runs && e.status == statusDisabled: // mysqld disables an event whose schedule has ended
 		r.enabled = false
 		p.store = append(p.store, r)
-	case runs && !e.withdrawn && e.status != statusEnabled:
-		p.enable = append(p.enable, e)
-	case runs && e.withdrawn && e.status == statusEnabled:
-		p.suspend = append(p.suspend, e)
+	case runs && e.withdrawn == (e.status == statusEnabled):
+		p.toggle(e)
 	case !runs && e.status != statusDisabled:
 		p.disable = append(p.disable, e)
 	case own && r.cluster != cluster: // the other site needs the group, and this one its name once it leaves the group

@@ -21,11 +21,11 @@ import (
 const tenantEvents = `CREATE DATABASE Red; CREATE DATABASE common; CREATE USER red; GRANT ALL ON Red.* TO red; GRANT ALL ON common.* TO red;
 	CREATE TABLE Red.ticks (id SERIAL);
 	CREATE DEFINER = red EVENT Red.ticking ON SCHEDULE EVERY 1 SECOND DO INSERT INTO ticks VALUES ();
-	CREATE DEFINER = red EVENT Red.idle ON SCHEDULE EVERY 1 DAY DISABLE DO DO 1;
-	CREATE DEFINER = red EVENT Red.unwanted ON SCHEDULE EVERY 1 DAY DO DO 1;
-	CREATE DEFINER = red EVENT common.Guest ON SCHEDULE EVERY 1 DAY DO DO SLEEP(601);
-	CREATE EVENT Red.loaded ON SCHEDULE EVERY 1 DAY DO DO SLEEP(602);
-	CREATE EVENT common.other ON SCHEDULE EVERY 1 DAY DO DO SLEEP(603)`
+	CREATE DEFINER = red EVENT Red.idle ON SCHEDULE EVERY 1 DAY DISABLE DO SELECT 1;
+	CREATE DEFINER = red EVENT Red.unwanted ON SCHEDULE EVERY 1 DAY DO SELECT 1;
+	CREATE DEFINER = red EVENT common.Guest ON SCHEDULE EVERY 1 DAY DO SELECT SLEEP(601);
+	CREATE EVENT Red.loaded ON SCHEDULE EVERY 1 DAY DO SELECT SLEEP(602);
+	CREATE EVENT common.other ON SCHEDULE EVERY 1 DAY DO SELECT SLEEP(603)`
 
 func TestWithdrawnTenantStopsAndOnlyItsEnabledEventsResume(t *testing.T) {
 	g, ctx, server := gomega.NewWithT(t), t.Context(), mysqld.StartBare(t)
@@ -47,11 +47,11 @@ func TestWithdrawnTenantStopsAndOnlyItsEnabledEventsResume(t *testing.T) {
 	const enabled = "SELECT GROUP_CONCAT(EVENT_NAME ORDER BY EVENT_NAME) FROM information_schema.EVENTS WHERE STATUS = 'ENABLED'"
 	const sleeping = "SELECT GROUP_CONCAT(INFO ORDER BY INFO) FROM information_schema.PROCESSLIST WHERE STATE = 'User sleep'"
 	reaches("SHOW TABLES FROM mysql LIKE 'keelson_events'", "keelson_events")
-	reaches(sleeping, "DO SLEEP(601),DO SLEEP(602),DO SLEEP(603)")
+	reaches(sleeping, "SELECT SLEEP(601),SELECT SLEEP(602),SELECT SLEEP(603)")
 	client, err := sql.Open("mysql", "red@unix("+server.Socket+")/")
 	must(err)
 	defer func() { _ = client.Close() }() // its session is killed
-	_, err = client.ExecContext(ctx, "CREATE EVENT Red.recent ON SCHEDULE EVERY 1 DAY DO DO 1")
+	_, err = client.ExecContext(ctx, "CREATE EVENT Red.recent ON SCHEDULE EVERY 1 DAY DO SELECT 1")
 	must(err)
 
 	_, err = accounts.LockTenant(ctx, "red")
@@ -60,7 +60,7 @@ func TestWithdrawnTenantStopsAndOnlyItsEnabledEventsResume(t *testing.T) {
 	reaches(enabled, "other")
 	// A standby whose spec still selects the namespace has only the replicated record.
 	must(accounts.EndTenantSessions(ctx, nil, &admin.Restrictions{Since: time.Now()}))
-	reaches(sleeping, "DO SLEEP(603)")
+	reaches(sleeping, "SELECT SLEEP(603)")
 	reaches("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE USER = 'red'", "0")
 	server.Query(t, "ALTER EVENT Red.unwanted DISABLE; DELETE FROM Red.ticks")
 	reaches(enabled, "other")
