@@ -155,7 +155,8 @@ type ImportStatus struct {
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`
 
-	// lagSeconds is how far the cluster is behind the source. It is absent if that is unknown, and after the cutover.
+	// lagSeconds is how far the cluster is behind the source. While that is unknown, it is absent for a minute, and then
+	// a lower bound. It is absent after the cutover.
 	// +optional
 	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 

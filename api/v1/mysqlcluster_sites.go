@@ -52,7 +52,8 @@ type SitesSpec struct {
 	Delay *metav1.Duration `json:"delay,omitempty"`
 
 	// force promotes primary.site without the other site. Transactions that have not arrived are lost, and both sites
-	// accept writes unless the other one is down or fenced. It has no effect if the MySQLCluster is created with it.
+	// accept writes unless the other one is down, is fenced or has the same primary and force, which make it read-only.
+	// It promotes no MySQLCluster that is created with it.
 	// +optional
 	Force *SiteForce `json:"force,omitzero"`
 
@@ -177,6 +178,17 @@ const (
 	SiteRebuilding SiteRole = "Rebuilding"
 )
 
+// SiteSuspension is why a site has stopped its writes without a report from the other.
+// +kubebuilder:validation:MaxLength=32
+type SiteSuspension string
+
+const (
+	// SuspendedByForce means that the site's spec forces a higher term of the other site.
+	SuspendedByForce SiteSuspension = "Force"
+	// SuspendedByWaking means that the site woke from hibernation with a spec that names the other site.
+	SuspendedByWaking SiteSuspension = "Waking"
+)
+
 // SitesStatus is the state of this site, and what it knows about the other.
 type SitesStatus struct {
 	// role is Primary, Closing, Standby, Forcing or Rebuilding.
@@ -191,6 +203,11 @@ type SitesStatus struct {
 	// +optional
 	Primary SiteTerm `json:"primary,omitzero"`
 
+	// suspendedBy is Force or Waking while this site holds the term but is read-only, because its spec suggests that
+	// the other site has been promoted.
+	// +optional
+	SuspendedBy SiteSuspension `json:"suspendedBy,omitempty"`
+
 	// peerRole is the role that the other site last reported.
 	// +optional
 	PeerRole SiteRole `json:"peerRole,omitempty"`
@@ -204,7 +221,8 @@ type SitesStatus struct {
 	// +optional
 	Transport string `json:"transport,omitempty"`
 
-	// lagSeconds is the age of the oldest transaction that the standby lacks. It is absent if that is unknown.
+	// lagSeconds is the age of the oldest transaction that the standby lacks. While that is unknown, it is
+	// absent for a minute, and then a lower bound.
 	// +optional
 	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 
@@ -224,6 +242,14 @@ type SitesStatus struct {
 	// +kubebuilder:validation:items:MaxLength=512
 	// +optional
 	DifferentPasswords []string `json:"differentPasswords,omitempty"`
+
+	// unfinished names the other site's unverified automatic indexes and, after a forced promotion, the staging
+	// databases of its table restores. The primary site lists them until they are gone.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=32
+	// +kubebuilder:validation:items:MaxLength=64
+	// +optional
+	Unfinished []string `json:"unfinished,omitempty"`
 
 	// rebuildBackup is the MySQLBackup with this site's data from before its last rebuild.
 	// +kubebuilder:validation:MaxLength=253

@@ -2897,6 +2897,11 @@ func (in *SitesStatus) DeepCopyInto(out *SitesStatus) {
 		*out = make([]string, len(*in))
 		copy(*out, *in)
 	}
+	if in.Unfinished != nil {
+		in, out := &in.Unfinished, &out.Unfinished
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.PeerGTIDSet != nil {
 		in, out := &in.PeerGTIDSet, &out.PeerGTIDSet
 		*out = new(string)

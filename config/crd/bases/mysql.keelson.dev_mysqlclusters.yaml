@@ -3258,7 +3258,8 @@ spec:
                   force:
                     description: |-
                       force promotes primary.site without the other site. Transactions that have not arrived are lost, and both sites
-                      accept writes unless the other one is down or fenced. It has no effect if the MySQLCluster is created with it.
+                      accept writes unless the other one is down, is fenced or has the same primary and force, which make it read-only.
+                      It promotes no MySQLCluster that is created with it.
                     properties:
                       beforeGTID:
                         description: beforeGTID makes the standby stop before this
@@ -4749,8 +4750,9 @@ spec:
                         type: integer
                     type: object
                   lagSeconds:
-                    description: lagSeconds is how far the cluster is behind the source.
-                      It is absent if that is unknown, and after the cutover.
+                    description: |-
+                      lagSeconds is how far the cluster is behind the source. While that is unknown, it is absent for a minute, and then
+                      a lower bound. It is absent after the cutover.
                     format: int64
                     type: integer
                   method:
@@ -5637,8 +5639,9 @@ spec:
                     format: int64
                     type: integer
                   lagSeconds:
-                    description: lagSeconds is the age of the oldest transaction that
-                      the standby lacks. It is absent if that is unknown.
+                    description: |-
+                      lagSeconds is the age of the oldest transaction that the standby lacks. While that is unknown, it is
+                      absent for a minute, and then a lower bound.
                     format: int64
                     type: integer
                   localGTIDSet:
@@ -5709,6 +5712,12 @@ spec:
                       other data, only a forced promotion opens either site.
                     maxLength: 64
                     type: string
+                  suspendedBy:
+                    description: |-
+                      suspendedBy is Force or Waking while this site holds the term but is read-only, because its spec suggests that
+                      the other site has been promoted.
+                    maxLength: 32
+                    type: string
                   ticket:
                     description: ticket is what the other site must repeat to confirm
                       a term. It keeps an old confirmation from opening this site.
@@ -5724,6 +5733,16 @@ spec:
                       follows.
                     maxLength: 16
                     type: string
+                  unfinished:
+                    description: |-
+                      unfinished names the other site's unverified automatic indexes and, after a forced promotion, the staging
+                      databases of its table restores. The primary site lists them until they are gone.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
             type: object
         required:

@@ -32,7 +32,7 @@ func NewImports(registry prometheus.Registerer) (*Imports, error) {
 	m := &Imports{
 		state: describe("import_state",
 			"The step of an import and the reason of the condition Imported. The value is always 1.", "step", "reason"),
-		lag:        describe("import_lag_seconds", "How far the cluster is behind the source of its import, if that is known."),
+		lag:        describe("import_lag_seconds", "How far the cluster is behind the source of its import. While that is unknown, it is omitted for a minute, and then a lower bound."),
 		mismatches: describe("import_mismatched_tables", "Number of tables that are known to differ from the source's."),
 	}
 	if err := registry.Register(m); err != nil {

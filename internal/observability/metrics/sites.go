@@ -34,7 +34,7 @@ func NewSites(registry prometheus.Registerer) (*Sites, error) {
 	m := &Sites{
 		state:   describe("site_state", "The role of a site and the reason of the condition SitesReady. The value is always 1.", "role", "reason"),
 		term:    describe("site_term", "The newest term that the site knows."),
-		lag:     describe("site_lag_seconds", "Age of the oldest transaction that the standby lacks, if that is known. Both sites report it."),
+		lag:     describe("site_lag_seconds", "Age of the oldest transaction that the standby lacks. While that is unknown, it is omitted for a minute, and then a lower bound. Both sites report it."),
 		delay:   describe("site_delay_seconds", "The value of spec.sites.delay, or 0."),
 		missing: describe("site_missing_transactions", "Number of transactions that the standby is known to lack."),
 	}

@@ -2348,6 +2348,8 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: secretRef
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ObjectReference
+- name: com.github.keelson-dev.mysql-operator.api.v1.SiteSuspension
+  scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.SiteTerm
   map:
     fields:
@@ -2450,6 +2452,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sourceTimeline
       type:
         scalar: string
+    - name: suspendedBy
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.SiteSuspension
     - name: ticket
       type:
         scalar: string
@@ -2459,6 +2464,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: transport
       type:
         scalar: string
+    - name: unfinished
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
 - name: com.github.keelson-dev.mysql-operator.api.v1.StorageAccess
   map:
     fields:

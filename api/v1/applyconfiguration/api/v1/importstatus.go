@@ -31,7 +31,8 @@ type ImportStatusApplyConfiguration struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// progress of the copy or of the verification.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
-	// lagSeconds is how far the cluster is behind the source. It is absent if that is unknown, and after the cutover.
+	// lagSeconds is how far the cluster is behind the source. While that is unknown, it is absent for a minute, and then
+	// a lower bound. It is absent after the cutover.
 	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 	// updateTime is when progress, lagSeconds and checkpoints were stored. They are stored at most every ten seconds.
 	UpdateTime *metav1.Time `json:"updateTime,omitempty"`

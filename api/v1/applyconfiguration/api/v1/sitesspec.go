@@ -26,7 +26,8 @@ type SitesSpecApplyConfiguration struct {
 	// delay keeps this site behind the other while it is the standby, from 1s to 24h. A promotion ends the delay.
 	Delay *metav1.Duration `json:"delay,omitempty"`
 	// force promotes primary.site without the other site. Transactions that have not arrived are lost, and both sites
-	// accept writes unless the other one is down or fenced. It has no effect if the MySQLCluster is created with it.
+	// accept writes unless the other one is down, is fenced or has the same primary and force, which make it read-only.
+	// It promotes no MySQLCluster that is created with it.
 	Force *SiteForceApplyConfiguration `json:"force,omitempty"`
 	// rebuild backs up the standby, and then replaces its data with a copy of the primary site's. It acts once, and not
 	// at the primary site or if the MySQLCluster is created with it.

@@ -20,13 +20,17 @@ type SitesStatusApplyConfiguration struct {
 	RoleTime *metav1.Time `json:"roleTime,omitempty"`
 	// primary is the newest term that this site knows. It is absent until the sites have agreed on one.
 	Primary *SiteTermApplyConfiguration `json:"primary,omitempty"`
+	// suspendedBy is Force or Waking while this site holds the term but is read-only, because its spec suggests that
+	// the other site has been promoted.
+	SuspendedBy *apiv1.SiteSuspension `json:"suspendedBy,omitempty"`
 	// peerRole is the role that the other site last reported.
 	PeerRole *apiv1.SiteRole `json:"peerRole,omitempty"`
 	// contactTime is when the other site last reported. It and the figures below are updated every ten seconds.
 	ContactTime *metav1.Time `json:"contactTime,omitempty"`
 	// transport is Stream or Archive while the standby follows.
 	Transport *string `json:"transport,omitempty"`
-	// lagSeconds is the age of the oldest transaction that the standby lacks. It is absent if that is unknown.
+	// lagSeconds is the age of the oldest transaction that the standby lacks. While that is unknown, it is
+	// absent for a minute, and then a lower bound.
 	LagSeconds *int64 `json:"lagSeconds,omitempty"`
 	// missingTransactions counts what the primary site is known to have and the standby lacks. It is absent until both
 	// have data.
@@ -35,6 +39,9 @@ type SitesStatusApplyConfiguration struct {
 	DivergedGTIDSet *string `json:"divergedGTIDSet,omitempty"`
 	// differentPasswords names up to 32 accounts whose Secrets differ between the sites.
 	DifferentPasswords []string `json:"differentPasswords,omitempty"`
+	// unfinished names the other site's unverified automatic indexes and, after a forced promotion, the staging
+	// databases of its table restores. The primary site lists them until they are gone.
+	Unfinished []string `json:"unfinished,omitempty"`
 	// rebuildBackup is the MySQLBackup with this site's data from before its last rebuild.
 	RebuildBackup *string `json:"rebuildBackup,omitempty"`
 	// peerGTIDSet is what the other site last reported to have.
@@ -92,6 +99,14 @@ func (b *SitesStatusApplyConfiguration) WithPrimary(value *SiteTermApplyConfigur
 	return b
 }
 
+// WithSuspendedBy sets the SuspendedBy field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the SuspendedBy field is set to the value of the last call.
+func (b *SitesStatusApplyConfiguration) WithSuspendedBy(value apiv1.SiteSuspension) *SitesStatusApplyConfiguration {
+	b.SuspendedBy = &value
+	return b
+}
+
 // WithPeerRole sets the PeerRole field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the PeerRole field is set to the value of the last call.
@@ -146,6 +161,16 @@ func (b *SitesStatusApplyConfiguration) WithDivergedGTIDSet(value string) *Sites
 func (b *SitesStatusApplyConfiguration) WithDifferentPasswords(values ...string) *SitesStatusApplyConfiguration {
 	for i := range values {
 		b.DifferentPasswords = append(b.DifferentPasswords, values[i])
+	}
+	return b
+}
+
+// WithUnfinished adds the given value to the Unfinished field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Unfinished field.
+func (b *SitesStatusApplyConfiguration) WithUnfinished(values ...string) *SitesStatusApplyConfiguration {
+	for i := range values {
+		b.Unfinished = append(b.Unfinished, values[i])
 	}
 	return b
 }
