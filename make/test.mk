@@ -128,7 +128,7 @@ SEED ?= 0
 .PHONY: simulate
 simulate: ## Run SEEDS=100000 simulated fault scenarios against the planner.
 	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/cluster/planner/plannertest -seeds $(SEEDS) -seed $(SEED)
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/follow/site -seeds $$(($(SEEDS) / 100 + 1))
+	go test -count=1 -timeout 0 -v -run '^TestSimulation' ./internal/follow/site -seeds $$(($(SEEDS) / 100 + 1))
 
 .PHONY: simulate-lifecycle
 simulate-lifecycle: ## Run SEEDS=100000 simulated scenarios of overlapping operations.

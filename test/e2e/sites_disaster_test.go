@@ -102,17 +102,62 @@ func TestSitesFallBackToTheArchiveAndLoseASite(t *testing.T) {
 	p.west.passesOn(t, "returned")
 }
 
-// The manual fences a site by hibernating it. It must wake as a standby.
+// The manual fences a site by hibernating it. It must wake as a standby, even without the link.
 func TestSitesFencedSiteWakesAsAStandby(t *testing.T) {
-	p := newSites(t, "one_instance").start(t)
+	p := newSites(t, "one_instance").startThroughRelays(t, 0)
+	staging := naming.StagingPrefix("unfinished")
+	p.east.sql(t, "CREATE DATABASE "+staging)
 	p.east.passesOn(t, "before")
 	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":true}}`)
 	becomes(t, p.east.c, siteTimeout, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
-	for _, s := range p.both() {
-		s.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
-	}
+	p.setLatency(partitioned)
+	p.west.reports(t, mysqlv1.ReasonSiteLinkLost, "")
+	p.west.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
 	p.west.opens(t)
-	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":false}}`)
+	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":false,"sites":{"primary":{"site":"west","term":2}}}}`)
+	p.east.reports(t, mysqlv1.ReasonSiteUnconfirmed, "woke")
+	p.east.answers(t, "SELECT @@offline_mode, @@super_read_only", "0\t1")
+	p.east.patchf(t, `"force":{"term":2}`)
+	p.east.reports(t, mysqlv1.ReasonSiteUnconfirmed, "has forced site west")
+	p.setLatency(0)
 	p.west.leads(t)
 	p.west.passesOn(t, "after")
+	p.west.reports(t, mysqlv1.ReasonPrimarySite, staging)
+	p.west.sql(t, "DROP DATABASE "+staging)
+	p.west.await(t, "no leftovers", func(c *mysqlv1.MySQLCluster) bool { return len(c.Status.Sites.Unfinished) == 0 })
+}
+
+func TestSitesRecreatedStandbyReadsTheArchiveWhenForced(t *testing.T) {
+	p := newSites(t, "one_instance").withArchive(t).withoutStream()
+	p.west.c.Spec.Sites.Delay = &metav1.Duration{Duration: time.Hour}
+	p.start(t)
+	p.east.sql(t, "INSERT INTO app.notes VALUES ('withheld')")
+	mergePatch(t, p.east.c.DeepCopy(), `{"spec":{"hibernate":true}}`)
+	becomes(t, p.east.c, siteTimeout, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
+	must(t, env.Delete(t.Context(), p.west.c.DeepCopy()))
+	awaitRemoval(t, p.west.c.DeepCopy())
+	must(t, env.Create(t.Context(), p.west.c.DeepCopy()))
+	p.west.await(t, "its data", func(c *mysqlv1.MySQLCluster) bool { return c.Status.Sites.ClosedGTIDSet != nil })
+	p.west.answers(t, "SELECT COUNT(*) FROM app.notes", "0")
+	p.west.patchf(t, `"primary":{"site":"west","term":2},"force":{"term":2}`)
+	p.west.opens(t)
+	p.west.answers(t, allNotes, "withheld")
+}
+
+func TestSitesReportAnXACommitAtTheStandby(t *testing.T) {
+	p := newSites(t, "one_instance").start(t)
+	p.east.sql(t, "XA START 'x'; INSERT INTO app.notes VALUES ('prepared'); XA END 'x'; XA PREPARE 'x'")
+	p.east.passesOn(t, "later")
+	p.west.sql(t, "XA COMMIT 'x'")
+	p.west.reports(t, mysqlv1.ReasonSiteDiverged, "rebuild")
+	p.east.sql(t, "XA ROLLBACK 'x'")
+	for _, s := range p.both() {
+		s.patchf(t, `"primary":{"site":"west","term":2}`)
+	}
+	p.east.reports(t, mysqlv1.ReasonSiteDiverged, "site east and term 3")
+	for _, s := range p.both() {
+		s.patchf(t, `"primary":{"site":"east","term":3},"rebuild":{"term":3}`)
+	}
+	p.east.leads(t)
+	p.west.answers(t, allNotes, "later")
 }

@@ -120,6 +120,9 @@ func (v View) stop() Step {
 }
 
 func (v View) wake() Step {
+	if v.SitePending {
+		return wait(ReasonWaking, "waiting for the site to become a standby")
+	}
 	if v.serving() || v.elapsed() > wakeTimeout || !v.Cluster.HA.Bootstrapped || v.Hibernate {
 		return store(v.enter(Idle, ""))
 	}

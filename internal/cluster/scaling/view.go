@@ -17,6 +17,8 @@ type View struct {
 	DefaultMinInSync bool
 	// Hibernate is spec.hibernate.
 	Hibernate bool
+	// SitePending is true while a waking site has yet to store that it must not accept writes.
+	SitePending bool
 	// Storage has the Size, Class and Generation of the spec.
 	Storage Storage
 	// ClassMissing is true if the StorageClass of the spec is known not to exist.

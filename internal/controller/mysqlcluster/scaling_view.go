@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 )
 
 func (s *scope) scalingState() scaling.State { return s.state().ScalingState() }
@@ -33,6 +34,7 @@ func scalingView(s *scope, cluster planner.View) scaling.View {
 		Cluster: cluster, State: s.scalingState(),
 		DefaultMinInSync: spec.Replication.MinInSync == nil,
 		Hibernate:        spec.Hibernate,
+		SitePending:      site.SuspensionPending(s.cluster),
 		Storage:          s.state().Storage(),
 		Existing:         s.state().ExistingInstances(),
 		Volumes:          s.state().Volumes(), StuckPods: map[string]bool{},

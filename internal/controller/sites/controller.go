@@ -60,6 +60,8 @@ type memory struct {
 	// written identifies the input of the objects when they were last written, and unwritten is the error of that.
 	written   string
 	unwritten error
+	// leftovers is the message of the last event about them.
+	leftovers string
 }
 
 // SetupWithManager registers the reconciler.
@@ -85,13 +87,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	}
 	value, _ := r.memories.LoadOrStore(request.NamespacedName, &memory{reasonChanged: r.Clock.Now()})
 	m, _ := value.(*memory)
-	status := site.Advance(cluster, r.observe(ctx, cluster, m))
+	facts := r.observe(ctx, cluster, m)
+	status := site.Advance(cluster, facts)
 	switch err := r.store(ctx, cluster, status, m); {
 	case apierrors.IsConflict(err):
 		return ctrl.Result{RequeueAfter: urgentInterval}, nil
 	case err != nil: // the work queue's backoff could leave both sites closed for minutes
 		logr.FromContextOrDiscard(ctx).Error(err, "Failed to advance the site")
 	default:
+		r.announceLeftovers(cluster, site.Leftovers(status.Sites, facts.Report), m)
 		r.Metrics.Observe(name, metrics.SiteState{
 			Role: string(status.Sites.Role), Reason: site.Condition(status).Reason, Term: status.Sites.Primary.Term, Delay: delay(cluster),
 			LagSeconds: ptr.Deref(status.Sites.LagSeconds, -1), Missing: ptr.Deref(status.Sites.MissingTransactions, -1),
@@ -101,6 +105,13 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{RequeueAfter: urgentInterval}, nil
 	}
 	return ctrl.Result{RequeueAfter: normalInterval}, nil
+}
+
+func (r *Reconciler) announceLeftovers(cluster *mysqlv1.MySQLCluster, message string, m *memory) {
+	if message != "" && message != m.leftovers {
+		m.leftovers = message
+		r.Events.Publish(cluster, []events.Event{events.PromotionLeftovers(message)})
+	}
 }
 
 func (r *Reconciler) isUrgent(status mysqlv1.MySQLClusterStatus, m *memory) bool {

@@ -56,7 +56,7 @@ func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 	}
 	f.Backup = r.rebuildBackup(ctx, cluster)
 	request := site.Request{
-		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync,
+		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync, Unfinished: cluster.Status.Sites.Unfinished,
 		Delay: delay(cluster), StopBefore: site.StopBefore(cluster), Urgent: r.isUrgent(cluster.Status, m),
 	}
 	request.Diverged, request.Incarnations = cluster.Status.Sites.DivergedGTIDSet != "", incarnations(cluster, snapshot)

@@ -50,6 +50,8 @@ func Advance(before *mysqlv1.MySQLCluster, f Facts) mysqlv1.MySQLClusterStatus {
 		t.recordData()
 		t.acceptPeer()
 		t.learn()
+		t.suspend()
+		t.recordUnfinished()
 		t.step()
 		t.measure()
 	} else {
@@ -72,7 +74,7 @@ func (t *transition) enter(role mysqlv1.SiteRole) {
 	if ha := t.cluster.Status.HA; ha != nil && t.status.Role == mysqlv1.SitePrimary {
 		ha.Revision++ // without it, a planner that has seen only the old role could still store that following has ended
 	}
-	t.status.Role, t.status.RoleTime = role, metav1.NewTime(t.Now)
+	t.status.Role, t.status.RoleTime, t.status.SuspendedBy = role, metav1.NewTime(t.Now), ""
 	if role == mysqlv1.SitePrimary {
 		t.status.ClosedGTIDSet, t.status.LocalGTIDSet, t.status.SourceTimeline = nil, "", ""
 	}
@@ -123,10 +125,15 @@ func (t *transition) acceptPeer() {
 		t.refusal = messageUnrelated
 		return
 	default:
-		object, _, _ := strings.Cut(t.status.Ticket, "#")
-		t.status.Ticket = object + "#" + t.Random
+		t.renewTicket()
 	}
 	t.peer, t.status.PeerTicket = peer, peer.Ticket
+}
+
+// renewTicket voids every confirmation that the other site has given.
+func (t *transition) renewTicket() {
+	object, _, _ := strings.Cut(t.status.Ticket, "#")
+	t.status.Ticket = object + "#" + t.Random
 }
 
 // learn takes over a higher term. A term begins without a switchover if both sites want it and none must close for it.
@@ -145,10 +152,11 @@ func (t *transition) learn() {
 	}
 }
 
-// bothWait leaves a new term to the site that holds the old one. Only it knows that it is not about to open.
+// bothWait leaves a new term to the site that holds the old one. Only it knows that it is not about to open. A site
+// that has woken reopens first, or the term would move without the checks of a switchover.
 func (t *transition) bothWait() bool {
 	self := t.self()
-	return self.Role == mysqlv1.SiteStandby && (self.holdsTerm() || self.Primary.Term == 0)
+	return self.Role == mysqlv1.SiteStandby && self.SuspendedBy != mysqlv1.SuspendedByWaking && (self.holdsTerm() || self.Primary.Term == 0)
 }
 
 // agreed reports whether both sites ask for the same new term.
@@ -158,6 +166,9 @@ func (t *transition) agreed() bool {
 }
 
 func (t *transition) standDown() {
+	if t.status.SuspendedBy == mysqlv1.SuspendedByWaking {
+		t.status.SuspendedBy = "" // the site has no term to resume
+	}
 	if t.self().Leads() || t.status.Role == mysqlv1.SiteForcing {
 		t.enter(mysqlv1.SiteStandby)
 	}
@@ -185,7 +196,7 @@ func (t *transition) step() {
 		t.beginSwitchover()
 	case role == mysqlv1.SiteClosing:
 		t.handOver()
-	case t.confirmed():
+	case t.mayOpen():
 		t.enter(mysqlv1.SitePrimary)
 	default:
 		t.beginRebuild()

@@ -38,7 +38,7 @@ func shorten(text string) string {
 
 func (t *transition) setCondition() {
 	var f finding
-	for _, describe := range []func() finding{t.describeWork, t.describeContact, t.describeTerm, t.describeStandby, t.describeRequest} {
+	for _, describe := range []func() finding{t.describeWork, t.describeSuspension, t.describeContact, t.describeTerm, t.describeStandby, t.describeRequest} {
 		if f = describe(); f.reason != "" {
 			break
 		}
@@ -46,6 +46,9 @@ func (t *transition) setCondition() {
 	status := metav1.ConditionFalse
 	if f.reason == "" {
 		f, status = t.describeHealth(), metav1.ConditionTrue
+	}
+	if leftovers := Leftovers(t.status, t.Report); leftovers != "" {
+		f.message += "; " + leftovers
 	}
 	meta.SetStatusCondition(&t.cluster.Status.Conditions, metav1.Condition{
 		Type: string(mysqlv1.ConditionSitesReady), Status: status, Reason: string(f.reason), Message: shorten(f.message),
@@ -118,9 +121,26 @@ func (t *transition) describeTerm() finding {
 		return finding{mysqlv1.ReasonSwitchingSites, "applying the last transactions of site " + peer.Name}
 	case !self.Leads() && !peer.Leads():
 		return finding{mysqlv1.ReasonSwitchingSites, "site " + self.Primary.Site + " opens once the other is read-only and it has all " +
-			"transactions; " + cmp.Or(self.Problem, peer.Problem, "if this persists, force a higher term at the site whose data you want")}
+			"transactions; " + cmp.Or(problemOf(self, peer), problemOf(peer, self), "if this persists, force a higher term at the site whose data you want")}
 	}
 	return finding{}
+}
+
+// cancelFirst continues the advice to rebuild a standby whose spec asks for its promotion, and otherwise returns "".
+// Admission accepts only a rebuild in the spec's term, which does not begin before the other site leads in that term.
+func cancelFirst(source, standby State) string {
+	if standby.Wanted.Site != standby.Name || standby.Wanted.Term < source.Primary.Term {
+		return ""
+	}
+	return fmt.Sprintf("; a rebuild needs the switchover to be canceled: set spec.sites.primary to site %s and term %d at both sites, "+
+		"and give rebuild that term", source.Name, max(source.Wanted.Term, standby.Wanted.Term)+1)
+}
+
+func problemOf(standby, source State) string {
+	if standby.Problem == "" {
+		return ""
+	}
+	return standby.Problem + cancelFirst(source, standby)
 }
 
 func (t *transition) describeStandby() finding {
@@ -130,12 +150,13 @@ func (t *transition) describeStandby() finding {
 	case standby.Timeline == "":
 		return finding{mysqlv1.ReasonSiteJoining, "site " + standby.Name + " is getting its data"}
 	case t.status.DivergedGTIDSet != "" && unrelated(primary, standby):
-		return finding{mysqlv1.ReasonSiteDiverged, messageUnrelated}
+		return finding{mysqlv1.ReasonSiteDiverged, messageUnrelated + cancelFirst(primary, standby)}
 	case t.status.DivergedGTIDSet != "":
 		return finding{mysqlv1.ReasonSiteDiverged, fmt.Sprintf("site %s has transactions that site %s lacks (status.sites.divergedGTIDSet), "+
-			"and keeps them; %s, with primary and rebuild at term %d", standby.Name, primary.Name, remedyRebuild, primary.Primary.Term)}
+			"and keeps them; %s%s", standby.Name, primary.Name, remedyRebuild,
+			cmp.Or(cancelFirst(primary, standby), fmt.Sprint(", with primary and rebuild at term ", primary.Primary.Term)))}
 	case standby.Problem != "":
-		return finding{mysqlv1.ReasonStandbyStalled, "at site " + standby.Name + ": " + standby.Problem}
+		return finding{mysqlv1.ReasonStandbyStalled, "at site " + standby.Name + ": " + problemOf(standby, primary)}
 	case primary.Executed == nil:
 		return finding{mysqlv1.ReasonSiteJoining, "waiting for the primary of site " + primary.Name}
 	case standby.Transport == "":

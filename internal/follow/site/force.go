@@ -31,7 +31,7 @@ func StopBefore(c *mysqlv1.MySQLCluster) gtid.Set {
 // the very transaction that the user wants to avoid.
 func (t *transition) whyNoForce() string {
 	self, target := t.self(), StopBefore(t.cluster)
-	known := value(parse(t.status.PeerGTIDSet)).Union(value(ptr.Deref(t.Report.Peer, State{}).Executed))
+	known := value(parse(t.status.PeerGTIDSet)).Union(value(ptr.Deref(t.Report.Peer, State{}).Executed)).Union(t.Report.Archived)
 	switch {
 	case self.Leads():
 		return ""
@@ -66,7 +66,7 @@ func (t *transition) force() {
 		t.status.ForcedTerm = 0
 		t.enter(mysqlv1.SiteStandby)
 	case t.whyNoForce() != "":
-	case t.confirmed() || t.Report.Drained:
+	case t.confirmed() && t.peer.Timeline != "", t.Report.Drained: // a site without data may have left an archive
 		t.enter(mysqlv1.SitePrimary)
 	}
 }

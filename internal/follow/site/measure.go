@@ -95,3 +95,16 @@ func NeedsBinlogs(c *mysqlv1.MySQLCluster) (has gtid.Set, needs bool) {
 	}
 	return value(parse(s.PeerGTIDSet)), s.DivergedGTIDSet == "" || s.PeerRole == mysqlv1.SiteRebuilding
 }
+
+// DescribeHold continues the message about a full volume if binlogs pile up for the standby, and otherwise returns "".
+func DescribeHold(c *mysqlv1.MySQLCluster) string {
+	const farBehind = 60 // seconds
+	if _, needs := NeedsBinlogs(c); !needs || c.Status.Sites.Role != mysqlv1.SitePrimary {
+		return ""
+	}
+	if s := c.Status.Sites; s.Transport != "" && s.LagSeconds != nil && *s.LagSeconds < farBehind {
+		return ""
+	}
+	return "; binlogs are kept for the standby site " + c.Spec.Sites.Peers[0].Name + ", which has not applied them " +
+		"(see the condition SitesReady); if that site is lost, remove spec.sites to release them"
+}

@@ -71,6 +71,6 @@ func confirms(peer, self State) bool {
 	if peer.Role != mysqlv1.SiteStandby || peer.Closed == nil || peer.unreadable() || self.Executed == nil || sourceLost(self, peer) {
 		return false
 	}
-	return self.holdsTerm() && peer.Primary == self.Primary && peer.PeerTicket == self.Ticket &&
+	return self.holdsTerm() && peer.Primary == self.Primary && peer.PeerTicket == self.Ticket && !peer.Unchecked &&
 		self.Executed.Contains(peer.Closed.Union(peer.Data()))
 }

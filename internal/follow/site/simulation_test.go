@@ -17,7 +17,7 @@ import (
 
 var seeds = flag.Uint64("seeds", 40, "the number of scenarios")
 
-// check is invariant I11. No scenario forces a promotion.
+// check is invariant I11. It also holds for a forced promotion, if the old site is fenced and its archive is complete.
 func (w *world) check() error {
 	for _, n := range []*node{w.east, w.west} {
 		switch {
@@ -42,6 +42,13 @@ func play(seed uint64, bug func(*node, *Facts)) error {
 		commit,
 		func(n *node) { commit(n); w.commit(history[len(history)-1]) },
 		func(n *node) { n.c.Spec.Sites.Primary = history[len(history)-1] },
+		func(n *node) {
+			if n.writable && !MustFollow(n.c) {
+				n.hibernate()
+				w.round(n)
+				n.wake()
+			}
+		},
 		func(*node) { w.cut = rng.IntN(4) == 0 },
 		func(*node) { w.now = w.now.Add(closingTimeout) },
 		func(n *node) {
@@ -90,7 +97,7 @@ func TestPlantedBugsAreFound(t *testing.T) {
 			}
 		},
 		"count received transactions as applied": func(_ *node, f *Facts) {
-			all := f.Report.Executed.Union(*f.Report.Peer.Executed)
+			all := value(f.Report.Executed).Union(value(f.Report.Peer.Executed))
 			f.Report.Executed, f.Report.Peer.Executed = &all, &all
 		},
 	} {

@@ -30,14 +30,17 @@ type State struct {
 	// Wanted is spec.sites.primary, unless that is yet to be forced.
 	Wanted mysqlv1.SiteTerm `json:"wanted"`
 	// These repeat status.sites. A site without data has an empty Closed set.
-	Role           mysqlv1.SiteRole `json:"role"`
-	Primary        mysqlv1.SiteTerm `json:"primary"`
-	Ticket         string           `json:"ticket"`
-	PeerTicket     string           `json:"peerTicket"`
-	Timeline       string           `json:"timeline"`
-	SourceTimeline string           `json:"sourceTimeline"`
-	Closed         *gtid.Set        `json:"closed"`
-	Local          gtid.Set         `json:"local"`
+	Role           mysqlv1.SiteRole       `json:"role"`
+	Primary        mysqlv1.SiteTerm       `json:"primary"`
+	Ticket         string                 `json:"ticket"`
+	PeerTicket     string                 `json:"peerTicket"`
+	Timeline       string                 `json:"timeline"`
+	SourceTimeline string                 `json:"sourceTimeline"`
+	Closed         *gtid.Set              `json:"closed"`
+	Local          gtid.Set               `json:"local"`
+	SuspendedBy    mysqlv1.SiteSuspension `json:"suspendedBy,omitempty"`
+	// Unverified names the automatic indexes that may exist without having been verified.
+	Unverified []string `json:"unverified,omitempty"`
 	// Version is that of MySQL, or empty if it is unknown.
 	Version string `json:"version"`
 	// Obstacle is why the site cannot take part in a switchover now.
@@ -53,6 +56,8 @@ type Measured struct {
 	Time time.Time `json:"time"`
 	// Executed is nil without an open primary. It omits the no-ops that are not in Local yet.
 	Executed *gtid.Set `json:"executed"`
+	// Unchecked is true if Executed also omits transactions of this site that may have changed data.
+	Unchecked bool `json:"unchecked,omitempty"`
 	// Diverged is set by the primary site. It is what the other had and this one lacked afterwards.
 	Diverged gtid.Set `json:"diverged"`
 	// LagSeconds, Transport and Problem describe a standby.
@@ -75,6 +80,8 @@ type Request struct {
 	// Delay and StopBefore hold transactions back.
 	Delay      time.Duration `json:"delay"`
 	StopBefore gtid.Set      `json:"stopBefore"`
+	// Unfinished repeats status.sites.
+	Unfinished []string `json:"unfinished,omitempty"`
 	// Urgent is true while no site may be accepting writes.
 	Urgent bool `json:"urgent"`
 }
@@ -91,6 +98,12 @@ type Report struct {
 	Obstacle string `json:"obstacle"`
 	// Drained is true if a forced promotion has nothing more to wait for.
 	Drained bool `json:"drained"`
+	// Archived is the content of the timeline that a forced promotion has found in the archive.
+	Archived gtid.Set `json:"archived"`
+	// Staged has the prefix of each table restore's databases, during a forced promotion.
+	Staged []string `json:"staged,omitempty"`
+	// Leftovers describes what exists under each name of Request.Unfinished that has been looked up.
+	Leftovers map[string][]string `json:"leftovers,omitempty"`
 	// Peer is the last state of the other site, or nil. Silence says why it is not current, and is empty if it is.
 	Peer    *State `json:"peer"`
 	Silence string `json:"silence"`
@@ -102,8 +115,8 @@ func StateOf(c *mysqlv1.MySQLCluster) State {
 	state := State{
 		Format: Format, Group: want.Group, Name: want.Self, Role: s.Role, Primary: s.Primary, Ticket: s.Ticket,
 		PeerTicket: s.PeerTicket, Timeline: s.Timeline, Closed: parse(s.ClosedGTIDSet), Local: value(parse(&s.LocalGTIDSet)),
-		SourceTimeline: s.SourceTimeline,
-		Version:        cmp.Or(ptr.Deref(c.Status.MySQL, mysqlv1.MySQLStatus{}).Version, c.Spec.Version),
+		SourceTimeline: s.SourceTimeline, SuspendedBy: s.SuspendedBy, Unverified: unverifiedIndexes(c),
+		Version: cmp.Or(ptr.Deref(c.Status.MySQL, mysqlv1.MySQLStatus{}).Version, c.Spec.Version),
 	}
 	if !forceRequested(c) {
 		state.Wanted = want.Primary
@@ -138,7 +151,7 @@ func (s State) Knows(peer State) bool {
 // became a site needs no confirmation.
 func MustFollow(c *mysqlv1.MySQLCluster) bool {
 	if s := c.Status.Sites; s != nil {
-		return s.Role != mysqlv1.SitePrimary || !HasOwnStatus(c)
+		return s.Role != mysqlv1.SitePrimary || !HasOwnStatus(c) || SuspensionPending(c)
 	}
 	ha := c.Status.HA
 	return c.Spec.Sites != nil && (ha == nil || !ha.Bootstrapped || ha.Following)

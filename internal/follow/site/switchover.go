@@ -107,8 +107,12 @@ func (t *transition) whyNoHandover() string {
 	if why := t.whyNoSwitchover(); why != "" {
 		return why
 	}
-	if t.peer.Executed == nil || !t.peer.Executed.Contains(*closed) {
+	if t.peer.Executed == nil || !t.peer.Executed.Contains(closed.Union(t.self().Data())) {
 		return "site " + t.peer.Name + " lacks the last transactions"
+	}
+	// The agent's Diverged may be from before the peer's state.
+	if !value(t.Report.Executed).Contains(t.peer.Data()) {
+		return "site " + t.peer.Name + " has transactions that this site lacks"
 	}
 	return ""
 }

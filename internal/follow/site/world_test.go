@@ -9,6 +9,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -27,7 +28,9 @@ type node struct {
 	sent     []State
 	received *State
 	xa       bool
-	backup   *mysqlv1.MySQLBackup
+	// delayed is true if the site applies nothing until it is to be promoted.
+	delayed bool
+	backup  *mysqlv1.MySQLBackup
 }
 
 type world struct {
@@ -36,6 +39,8 @@ type world struct {
 	acked      gtid.Set
 	serial     int
 	cut        bool
+	// archived is true if each site can read all transactions of the other, even while the link is cut.
+	archived bool
 	// bug alters the facts.
 	bug func(*node, *Facts)
 }
@@ -86,12 +91,35 @@ func (w *world) write(n *node) {
 	}
 }
 
-func (n *node) obey() { n.c.Status.HA.Following, n.writable = MustFollow(n.c), !MustFollow(n.c) }
+func (n *node) hibernated() bool { return n.c.Status.ScalingStep() == mysqlv1.ScalingHibernated }
+
+func (n *node) hibernate() {
+	n.c.Spec.Hibernate, n.c.Status.Scaling, n.writable = true, &mysqlv1.ScalingStatus{Step: mysqlv1.ScalingHibernated}, false
+}
+
+func (n *node) wake() {
+	if n.hibernated() {
+		n.c.Spec.Hibernate, n.c.Status.Scaling.Step = false, mysqlv1.ScalingWaking
+	}
+}
+
+// obey stands in for the cluster controller, which also ends the waking.
+func (n *node) obey() {
+	if n.hibernated() {
+		return
+	}
+	n.c.Status.HA.Following, n.writable = MustFollow(n.c), !MustFollow(n.c)
+	if !SuspensionPending(n.c) {
+		n.c.Status.Scaling = nil
+	}
+}
 
 func (w *world) state(n *node) State {
 	s := StateOf(n.c)
 	s.Time, s.Executed = w.now, new(n.executed)
 	switch peer := n.received; {
+	case n.hibernated() || s.Timeline == "":
+		s.Executed = nil
 	case peer == nil:
 	case s.Leads():
 		s.Diverged = peer.Data().Subtract(n.executed)
@@ -114,8 +142,28 @@ func (w *world) receive(n *node, age int) {
 	}
 }
 
+// readsArchive stands in for the agent.
+func (w *world) readsArchive(n *node) bool {
+	if !w.archived {
+		return false
+	}
+	source := Source{Self: w.state(n), Peer: ptr.Deref(n.received, State{}), PeerName: n.other.c.Spec.Sites.Self}
+	source.Found = ChooseTimeline(n.executed, []Archived{{n.other.c.Status.HA.ClusterUID, n.other.executed}}).Timeline
+	return source.Timeline() == n.other.c.Status.HA.ClusterUID
+}
+
+func (w *world) drained(n *node) bool {
+	if w.readsArchive(n) {
+		return n.executed.Contains(n.other.executed)
+	}
+	return w.cut || n.other.hibernated()
+}
+
 func (w *world) replicate(n *node) {
-	if !w.cut && !n.writable && n.c.Status.Sites != nil && w.state(n).Transport != "" {
+	if n.writable || n.hibernated() || n.c.Status.Sites == nil || n.delayed && !StateOf(n.c).CatchesUp() {
+		return
+	}
+	if !w.cut && w.state(n).Transport != "" || w.readsArchive(n) {
 		n.executed = n.executed.Union(n.other.executed)
 	}
 }
@@ -123,7 +171,7 @@ func (w *world) replicate(n *node) {
 func (w *world) reconcile(n *node) {
 	f := Facts{Now: w.now, Random: w.random(), Closed: n.c.Status.HA.Following && !n.writable, Backup: n.backup}
 	if n.c.Status.Sites != nil {
-		f.Report = Report{Measured: w.state(n).Measured, PreparedXA: n.xa, Drained: w.cut}
+		f.Report = Report{Measured: w.state(n).Measured, PreparedXA: n.xa, Drained: w.drained(n)}
 	}
 	if n.received != nil {
 		f.Report.Peer = new(*n.received)
@@ -161,4 +209,9 @@ func (w *world) commit(primary mysqlv1.SiteTerm) {
 func (n *node) force(number int64, before string) {
 	sites := n.c.Spec.Sites
 	sites.Primary, sites.Force = term(sites.Self, number), &mysqlv1.SiteForce{Term: number, BeforeGTID: before}
+}
+
+// forceOther gives a site the spec with which the other one is forced.
+func (n *node) forceOther(number int64) {
+	n.c.Spec.Sites.Primary, n.c.Spec.Sites.Force = term(n.other.c.Spec.Sites.Self, number), &mysqlv1.SiteForce{Term: number}
 }

@@ -18,3 +18,11 @@ func Sites(reason mysqlv1.Reason, message string) Event {
 	}
 	return normal(reason, "Sites", "Sites: %s", message)
 }
+
+// ReasonPromotionLeftovers is the reason of PromotionLeftovers.
+const ReasonPromotionLeftovers mysqlv1.Reason = "PromotionLeftovers"
+
+// PromotionLeftovers is recorded when a promoted site has staging databases or an unverified index of the other site.
+func PromotionLeftovers(message string) Event {
+	return warning(ReasonPromotionLeftovers, "Sites", "Sites: %s", message)
+}

@@ -20,7 +20,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/call"
@@ -53,6 +52,9 @@ type Agent struct {
 	sample    sample
 	contact   contact
 	progress  progress
+	examined  examined
+	search    search
+	leftovers map[string][]string
 	// route is what a standby reads. rerouted is closed when it changes.
 	route    route
 	rerouted chan struct{}
@@ -85,6 +87,8 @@ func (a *Agent) Run(ctx context.Context, operator net.Listener) (err error) {
 	}
 	tasks.Go(func() { a.every(ctx, 5*tick, tick, a.observe) })
 	tasks.Go(func() { a.every(ctx, time.Second, time.Second, a.commitNoOps) })
+	tasks.Go(func() { a.every(ctx, tick, tick, a.examineLocal) })
+	tasks.Go(func() { a.every(ctx, leftoverInterval, leftoverInterval, a.findLeftovers) })
 	server := call.NewServer(func(r site.Request) site.Report { return a.handle(ctx, r) })
 	tasks.Go(func() {
 		_ = server.Serve(tls.NewListener(operator, source.ServerTLS(*a.Task.Cluster, naming.IdentityOperator)))
@@ -106,7 +110,7 @@ func (a *Agent) locked(use func()) {
 func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 	a.locked(func() {
 		if r.State.Role != a.request.State.Role || !r.StopBefore.Equal(a.request.StopBefore) {
-			a.progress.drain = drain{began: time.Now()}
+			a.progress.drain, a.leftovers = drain{began: time.Now()}, nil
 		}
 		a.request, a.requested, a.stop = r, time.Now(), binlog.NewGTIDs(r.StopBefore)
 	})
@@ -118,10 +122,11 @@ func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 		sent.Add(a.progress.admitted)
 	}
 	return site.Report{
-		Sent: sent.Set(), Obstacle: state.Obstacle,
-		Measured: state.Measured, Local: a.noOps(a.sample.executed), PreparedXA: a.sample.preparedXA,
+		Sent: sent.Set(), Obstacle: state.Obstacle, Archived: a.search.Set, Staged: a.sample.staged, Leftovers: a.leftovers,
+		Measured: state.Measured, Local: a.noOps(), PreparedXA: a.sample.preparedXA,
 		Peer: a.contact.peer, Silence: a.contact.silence(time.Now()),
-		Drained: r.State.Role == mysqlv1.SiteForcing && a.sample.known && a.progress.drained(time.Now(), a.archive != nil),
+		Drained: r.State.Role == mysqlv1.SiteForcing && a.sample.known && a.refusal(state) == "" &&
+			a.progress.drained(time.Now(), a.archive != nil),
 	}
 }
 
@@ -137,31 +142,18 @@ func (a *Agent) state() site.State {
 	if s.Obstacle = cmp.Or(s.Obstacle, a.sample.problem); !a.sample.known {
 		return s
 	}
-	s.Executed = new(a.sample.executed.Subtract(a.noOps(a.sample.executed).Subtract(s.Local)))
+	s.Executed = new(a.sample.executed.Subtract(a.own(a.sample.executed).Subtract(s.Local)))
+	if s.Unchecked = !a.unchecked().IsEmpty(); s.Unchecked {
+		s.Obstacle = cmp.Or(s.Obstacle, "checking whether a transaction of this read-only site has changed data"+a.examined.failure)
+	}
 	if s.Diverged = a.sample.diverged; a.route != (route{}) {
 		s.Transport, s.Problem = a.progress.describe(now)
 		if a.contact.silence(now) == "" {
 			s.LagSeconds = a.progress.lag.OldestMissing(now)
 		}
 	}
+	s.Problem = cmp.Or(a.refusal(s), s.Problem)
 	return s
-}
-
-// noOps returns the part of a set that this site's instances have committed while read-only. The caller holds the lock.
-func (a *Agent) noOps(set gtid.Set) gtid.Set {
-	s := a.request.State
-	own := set.Intersect(s.Local)
-	if s.Closed != nil {
-		for _, incarnation := range a.request.Incarnations {
-			own = own.Union(set.WithUUIDPrefix(incarnation).Subtract(*s.Closed))
-		}
-	}
-	return own
-}
-
-func (a *Agent) local(extra gtid.Set) (own gtid.Set) {
-	a.locked(func() { own = a.noOps(extra) })
-	return own
 }
 
 // every repeats work at one of two intervals, from the operator's first request on.

@@ -124,6 +124,7 @@ func (a *Agent) startStores(ctx context.Context, tasks *sync.WaitGroup) (err err
 			return err
 		}
 		tasks.Go(func() { a.every(ctx, time.Second, 4*tick, a.fetch) })
+		tasks.Go(func() { a.every(ctx, tick, tick, a.searchArchive) })
 	}
 	return nil
 }

@@ -28,6 +28,7 @@ type sample struct {
 	executed, diverged gtid.Set
 	preparedXA         bool
 	applier            feed.Applier
+	staged             []string
 }
 
 // login opens a session that can be passed on to the other site.
@@ -99,6 +100,9 @@ func readSample(ctx context.Context, conn *sql.Conn, self site.State) (s sample,
 	}
 	if s.preparedXA = len(rows) > 0; err == nil {
 		s.executed, err = committed(tables.Query(ctx, conn, selectCommitted))
+	}
+	if err == nil && self.Role == mysqlv1.SiteForcing {
+		s.staged, err = readStaged(ctx, conn)
 	}
 	return s, cmp.Or(err, checkPrimary(ctx, conn))
 }

@@ -45,7 +45,7 @@ func startPrimary(t *testing.T) (*mysqld.Server, *task.Cluster) {
 		"--ssl-cert="+filepath.Join(dir, naming.KeyTLSCert), "--ssl-key="+filepath.Join(dir, naming.KeyTLSKey))
 	t.Cleanup(func() { server.Kill(t) })
 	for _, account := range []string{naming.AccountBackup, naming.AccountCatchup} {
-		server.Query(t, "CREATE USER "+account+" IDENTIFIED BY 'x'; GRANT SELECT, CONNECTION_ADMIN, XA_RECOVER_ADMIN ON *.* TO "+account)
+		server.Query(t, "CREATE USER "+account+" IDENTIFIED BY 'x'; GRANT SELECT, CONNECTION_ADMIN, XA_RECOVER_ADMIN, REPLICATION SLAVE ON *.* TO "+account)
 	}
 	return server, &task.Cluster{Namespace: "shop", Name: "db", CredentialsDir: dir, Instances: []task.Instance{
 		{Name: "db-0", Host: "127.0.0.1", MySQLPort: port}, {Name: "db-1", Host: "127.0.0.1", MySQLPort: port, ManagerPort: port},

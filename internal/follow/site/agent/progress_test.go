@@ -10,6 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 func TestForcedPromotionWaitsOnlyForWhatItCanGet(t *testing.T) {
@@ -36,7 +37,7 @@ func TestForcedPromotionWaitsOnlyForWhatItCanGet(t *testing.T) {
 }
 
 func TestForcedPromotionReadsTheArchiveOfARecreatedSource(t *testing.T) {
-	a := &Agent{archive: &repository.Repository{}}
+	a := &Agent{archive: &repository.Repository{}, Task: task.Task{Site: &task.Site{}}}
 	a.request.State = site.State{Role: mysqlv1.SiteForcing, SourceTimeline: "old"}
 	a.contact.take(&site.State{Role: mysqlv1.SiteStandby, Timeline: "new", Measured: site.Measured{Executed: &gtid.Set{}}})
 	if got := a.wantedRoute(); got != (route{timeline: "old"}) {

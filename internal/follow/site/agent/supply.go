@@ -11,7 +11,6 @@ import (
 
 	"k8s.io/utils/ptr"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
@@ -45,23 +44,23 @@ func (a *Agent) delay() time.Duration {
 	return a.request.Delay
 }
 
+// source is called with the lock held.
+func (a *Agent) source(self site.State) site.Source {
+	peer := ptr.Deref(a.contact.peer, site.State{})
+	peer.Executed = a.contact.executed
+	return site.Source{
+		Self: self, Peer: peer, PeerName: a.Task.Site.Peer, Diverged: a.request.Diverged, Delayed: a.request.Delay > 0,
+		Found: a.search.Timeline,
+	}
+}
+
 // wantedRoute avoids the stream during a delay, because the other site ends a dump that is not read.
 func (a *Agent) wantedRoute() (next route) {
-	self, peer := a.state(), ptr.Deref(a.contact.peer, site.State{})
-	if peer.Executed = a.contact.executed; peer.Executed == nil || self.LostSource(peer) {
-		// Nothing is known of the source, but its archive may have more.
-		if self.Role == mysqlv1.SiteForcing && a.archive != nil && !a.request.Diverged {
-			next.timeline = self.SourceTimeline
-		}
-		return next
-	}
-	if site.CheckNames(self, a.Task.Site.Peer, peer.Group, peer.Name) != "" || !site.Follows(self, peer) {
-		return next
-	}
+	from := a.source(a.state())
 	if a.archive != nil {
-		next.timeline = peer.Timeline
+		next.timeline = from.Timeline()
 	}
-	next.stream = a.contact.streams(time.Now()) && a.delay() == 0
+	next.stream = from.Follows() && a.contact.streams(time.Now()) && a.delay() == 0
 	return next
 }
 

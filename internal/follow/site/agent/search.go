@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package agent
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+)
+
+// This file finds the timeline for a forced promotion if neither the status nor the other site's state names it.
+
+const (
+	searchTimeout = 10 * time.Minute
+	// maxUnarchived is how many transactions beyond a timeline are examined. More are not taken for no-ops.
+	maxUnarchived = 1000
+)
+
+// search is the result of the last attempt.
+type search struct {
+	site.Archived
+	failure string
+	ended   time.Time
+}
+
+// searchDue forgets the result once no promotion is requested. The caller holds the lock.
+func (a *Agent) searchDue() bool {
+	r := a.request
+	if r.State.Role != mysqlv1.SiteForcing && (r.State.Role != mysqlv1.SiteStandby || r.StopBefore.IsEmpty()) {
+		a.search = search{}
+		return false
+	}
+	from := a.source(a.state())
+	lacking := from.Timeline() == "" || !from.Follows() && !a.search.Set.Contains(r.StopBefore)
+	return lacking && a.sample.known && time.Since(a.search.ended) > failureInterval
+}
+
+func (a *Agent) searchArchive(ctx context.Context) {
+	var due bool
+	var data gtid.Set
+	a.locked(func() {
+		if due = a.searchDue(); due {
+			data = a.sample.executed.Subtract(a.noOps())
+		}
+	})
+	if !due {
+		return
+	}
+	fail := func(err error) {
+		if err != nil {
+			a.locked(func() { a.search.failure, a.search.ended = "search the archive: "+objectstore.Cause(err), time.Now() })
+		}
+	}
+	ctx, cancel := context.WithTimeout(objectstore.WatchRetries(ctx, fail), searchTimeout)
+	defer cancel()
+	found, err := a.findTimeline(ctx, data)
+	if fail(err); err == nil {
+		a.locked(func() { a.search = search{Archived: found, ended: time.Now()} })
+	}
+}
+
+// findTimeline examines what a timeline lacks, because a recreated site no longer knows its no-ops.
+func (a *Agent) findTimeline(ctx context.Context, data gtid.Set) (site.Archived, error) {
+	timelines, err := listArchive(ctx, a.archive)
+	if err != nil {
+		return site.Archived{}, err
+	}
+	for _, one := range timelines {
+		if extra := data.Subtract(one.Set); !extra.IsEmpty() && extra.Count() <= maxUnarchived {
+			noOps, err := a.readNoOps(ctx, extra)
+			if err != nil {
+				return site.Archived{}, err
+			}
+			data = data.Subtract(noOps)
+		}
+	}
+	return site.ChooseTimeline(data, timelines), nil
+}
+
+// listArchive omits a timeline that a restore has replaced, because the user has discarded its end.
+func listArchive(ctx context.Context, archive *repository.Repository) (list []site.Archived, _ error) {
+	timelines, err := archive.Timelines(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, timeline := range timelines {
+		if slices.ContainsFunc(timelines, func(other plan.Timeline) bool { return other.Replaces == timeline.ID }) {
+			continue
+		}
+		runs, err := archive.Runs(ctx, timeline.ID)
+		if err != nil {
+			return nil, err
+		}
+		set, _ := plan.History{Runs: runs}.Archived()
+		list = append(list, site.Archived{Timeline: timeline.ID, Set: set})
+	}
+	return list, nil
+}
+
+// refusal is called with the lock held.
+func (a *Agent) refusal(self site.State) string {
+	if a.route.timeline != "" {
+		return a.source(self).Refusal(a.progress.failure)
+	}
+	return a.source(self).Refusal(a.search.failure)
+}
