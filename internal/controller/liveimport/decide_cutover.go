@@ -30,6 +30,7 @@ const (
 func (t transition) follow() {
 	s, r := t.status, t.Feed
 	s.LagSeconds, s.Progress, s.Verification = r.LagSeconds, taskpod.Progress(r.Progress), cmp.Or(r.Verification, s.Verification)
+	s.Warnings = withWarnings(s.Warnings, r.Warnings)
 	if len(r.Checkpoints) > 0 {
 		s.Checkpoints = r.Checkpoints
 	}

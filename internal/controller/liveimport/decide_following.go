@@ -48,6 +48,16 @@ func describeComparison(v *mysqlv1.ImportVerification) string {
 	return fmt.Sprintf("comparing the tables with the source's (%d done)", v.Compared)
 }
 
+// withWarnings adds the new ones that fit. The feed logs all of them.
+func withWarnings(stored, found []string) []string {
+	for _, text := range bounded(found) {
+		if len(stored) < maxFindings && !slices.Contains(stored, text) {
+			stored = append(stored, text)
+		}
+	}
+	return stored
+}
+
 // almostFull returns an instance whose volume has no room for a second copy of a table, or "".
 func almostFull(c *mysqlv1.MySQLCluster) string {
 	for _, i := range c.Status.Instances {

@@ -192,3 +192,15 @@ func TestUpdateWaitsForACutoverUnlessItsAbortStalls(t *testing.T) {
 	expect(silent(), mysqlv1.ImportAborting, mysqlv1.ReasonCuttingOver, true)
 	expect(silent(), mysqlv1.ImportAborting, mysqlv1.ReasonImportStalled, false)
 }
+
+func TestOnlyAFailedRepairNeedsTheUser(t *testing.T) {
+	w, f := following(t), verified()
+	f.Feed.Warnings = []string{"accepted"}
+	f.Feed.Verification = &mysqlv1.ImportVerification{Mismatches: []mysqlv1.ImportMismatch{{Table: "t", Repairing: true}}}
+	w.expect(f, mysqlv1.ImportFollowing, mysqlv1.ReasonComparingTables)
+	f.Feed.Verification = &mysqlv1.ImportVerification{Mismatches: []mysqlv1.ImportMismatch{{Table: "t"}}}
+	w.expect(f, mysqlv1.ImportFollowing, mysqlv1.ReasonTablesDiffer)
+	if got := w.Status.Import.Warnings; len(got) != 1 {
+		t.Errorf("the warnings are %q, want the feed's once", got)
+	}
+}

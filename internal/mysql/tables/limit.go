@@ -22,8 +22,8 @@ type Cause string
 
 // The causes of a Limit. Describe finds the first two, and the others are found in rows.
 const (
-	HiddenLabel Cause = "an ENUM or SET label that no row uses may differ, because this MySQL version shows such labels only in " +
-		"utf8mb3, with ? for other characters"
+	HiddenLabel Cause = "an ENUM or SET label that no row uses may differ, also in rows that use it later, because this MySQL " +
+		"version shows such labels only in utf8mb3, with ? for other characters"
 	HiddenDefault Cause = "the default may differ, because MySQL shows it only in utf8mb3 or with six digits, and refused to select it"
 	UnknownJSON   Cause = "scalars in a very large JSON document keep their text but may change their type, because MySQL shows " +
 		"the types only one at a time"
@@ -84,9 +84,11 @@ func (t Table) limit(c column, cause Cause) Limit { return Limit{t.Name, unquote
 
 // GeneratedLimits names the columns that a difference in Checksum.Generated may be in.
 func (t Table) GeneratedLimits() (limits []Limit) {
+	const computedAgain Cause = "stored generated values of the table differ, because MySQL computes them again, and its version " +
+		"or the time zone changes the result"
 	for _, c := range t.columns {
 		if c.generated {
-			limits = append(limits, t.limit(c, UnknownZone))
+			limits = append(limits, t.limit(c, computedAgain))
 		}
 	}
 	return limits

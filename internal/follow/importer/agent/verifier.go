@@ -5,6 +5,9 @@ package agent
 import (
 	"context"
 	"errors"
+	"fmt"
+	"slices"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -41,6 +44,10 @@ type verifier struct {
 	// urgent ends the wait after a failure, and caughtUp is true once the DDL before the start has been noted.
 	urgent, caughtUp atomic.Bool
 	problem          atomic.Pointer[error]
+	// warnings has the accepted differences as keys.
+	warnings sync.Map
+	// labelsChecked is true while a cutover is wanted for which recheckLabels has run.
+	labelsChecked bool
 	// divergences is that of the stream at the last request.
 	divergences int
 	// copies counts the repairs of each table since it was last found equal. Only run uses it.
@@ -52,7 +59,7 @@ func (a *Agent) newVerifier(s *stream) *verifier {
 	v.repairer = &repair.Repairer{
 		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Zones: s.zones, Convert: s.convertProgram,
 		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Accepted: a.Task.Import.AcceptDifferences},
-		Obstacle: v.obstacle, Progress: &v.progress,
+		Obstacle: v.obstacle, Progress: &v.progress, Warn: v.warn,
 	}
 	return v
 }
@@ -80,10 +87,37 @@ func (v *verifier) report(into *control.Report) error {
 	if into.Verification = v.results.State(); into.Verification.CompletionTime == nil {
 		into.Progress = v.progress.Status().Progress
 	}
+	for text := range v.warnings.Range {
+		into.Warnings = append(into.Warnings, fmt.Sprint(text))
+	}
+	slices.Sort(into.Warnings)
 	if problem := v.problem.Load(); problem != nil {
 		return *problem
 	}
 	return nil
+}
+
+func (v *verifier) warn(text string) {
+	if _, known := v.warnings.LoadOrStore(text, true); !known {
+		v.log.Info("Found an accepted difference", "warning", text)
+	}
+}
+
+// recheckLabels has the tables compared again before a cutover that may have been copied with hidden labels. The source
+// shows such a label once a row uses it.
+func (v *verifier) recheckLabels(ctx context.Context, r control.Request) error {
+	if !r.WantsCutover || v.labelsChecked || len(v.repairer.Cluster.Accepted) == 0 {
+		v.labelsChecked = r.WantsCutover
+		return nil
+	}
+	rows, err := tables.Query(ctx, v.stream.primary.Pool(), `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
+		WHERE DATA_TYPE IN ('enum', 'set') AND (COLUMN_TYPE LIKE '%?%' OR LENGTH(COLUMN_TYPE) > CHAR_LENGTH(COLUMN_TYPE)
+		OR IFNULL(CHARACTER_SET_NAME, 'binary') = 'binary')`)
+	for _, row := range rows {
+		v.results.Note("ALTER TABLE", tables.Name{Database: row[0], Table: row[1]})
+	}
+	v.labelsChecked = err == nil
+	return err
 }
 
 func (v *verifier) isPaused() bool {

@@ -58,14 +58,8 @@ func (t Table) Difference(copied Table) string {
 // SameDefinition compares all but the foreign keys and the collations. Between versions, false is not certain, because
 // they print some expressions differently.
 func SameDefinition(a, b tables.Table) bool {
-	exact := len(a.Limits)+len(b.Limits) == 0
-	text := func(t tables.Table) []string {
-		if !exact {
-			t.Definition, _ = tables.ParseDefinition(t.Shown, t.Name.Database) // Describe has parsed it
-		}
-		return normalTable(CreateAs(t, tables.Name{}))
-	}
-	return slices.Equal(text(a), text(b))
+	hidden := slices.Concat(a.Limits, b.Limits)
+	return slices.Equal(normalTable(CreateAs(a, tables.Name{}), hidden), normalTable(CreateAs(b, tables.Name{}), hidden))
 }
 
 // SameForeignKeys compares the foreign keys of two tables.

@@ -56,7 +56,7 @@ type Report struct {
 
 	// Done is true if the work of the step Fencing, Aborting or Opening is complete.
 	Done bool `json:"done,omitempty"`
-	// Final is the result of Fencing, and Warnings say what Aborting or Opening could not do.
+	// Final is the result of Fencing, and Warnings say what Following, Aborting or Opening could not do.
 	Final    Final    `json:"final,omitzero"`
 	Warnings []string `json:"warnings,omitempty"`
 	// Written describes a write to the source after the cutover.

@@ -149,3 +149,18 @@ func (r *rig) abortsACutoverAfterDDL(t *testing.T) {
 	r.source.Exec(t, "ALTER TABLE shop.plain DROP x")
 	expectText(t, r.step(t, mysqlv1.ImportFencing).Problem, "changed since they were compared")
 }
+
+// Before MySQL 9.7, the source shows a four-byte label only in a row.
+func TestImportLearnsALabelBeforeTheCutover(t *testing.T) {
+	r := newRig(t, legacy.Start(t, legacy.Options{Bin: sourceBin(t)}))
+	r.source.Exec(t, "CREATE DATABASE shop COLLATE utf8mb4_bin; CREATE TABLE shop.t (id INT PRIMARY KEY, mood ENUM('none', '👍'))")
+	r.task.Import.AcceptDifferences = []string{"shop.t.mood"}
+	r.run(t, task.KindImportCopy)
+	r.follow(t)
+	expectText(t, r.verify(t), "[]")
+	r.source.Exec(t, "INSERT INTO shop.t VALUES (1, '👍')")
+	r.request.WantsCutover = true
+	r.sync(t, func(report control.Report) bool { return report.Verification.CompletionTime != nil })
+	r.step(t, mysqlv1.ImportFencing)
+	expectValue(t, r.primary(), "SELECT mood FROM shop.t", "👍")
+}

@@ -38,6 +38,8 @@ type Repairer struct {
 	// Cluster has the accepted differences, and the database that the source need not have.
 	Cluster check.Cluster
 	Zones   check.Zones
+	// Warn receives each accepted difference that is found.
+	Warn func(string)
 	// Convert does to a program what the feed does to a followed statement.
 	Convert func(tables.Program) tables.Program
 	// Obstacle returns why no rows may be copied now, or nil.

@@ -7,8 +7,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
-	"slices"
 
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -108,16 +108,24 @@ func (m *moment) copy(ctx context.Context, from *sql.Conn, name, into tables.Nam
 // Difference is that of content.Table, without what the user has accepted.
 func (r *Repairer) Difference(original, copied content.Table) string {
 	difference := original.Difference(copied)
-	accepted := func(l tables.Limit) bool { return r.review([]tables.Limit{l}) == nil }
-	if difference == content.GeneratedDiffer && slices.ContainsFunc(original.GeneratedLimits(), accepted) {
+	if difference == content.GeneratedDiffer && r.review(original.GeneratedLimits()) == nil {
 		return ""
 	}
 	return difference
 }
 
 func (r *Repairer) review(limits []tables.Limit) error {
-	if blockers, _ := r.Cluster.Review(content.Differences(limits)...); len(blockers) > 0 {
+	return r.accept(content.Differences(limits)...)
+}
+
+// accept reports differences if the user has accepted all of them, and otherwise refuses them.
+func (r *Repairer) accept(differences ...check.Difference) error {
+	if blockers, _ := r.Cluster.Review(differences...); len(blockers) > 0 {
 		return RefusedError{blockers[0]}
+	}
+	for _, d := range differences {
+		_, warnings := r.Cluster.Review(d)
+		r.Warn(warnings[0])
 	}
 	return nil
 }
@@ -139,5 +147,7 @@ func (r *Repairer) Recreate(ctx context.Context, t tables.Table) (tables.Table, 
 	if err := w.exec(ctx, "CREATE DATABASE "+name.Database, content.CreateAs(t, name)); err != nil {
 		return t, err
 	}
-	return tables.Describe(ctx, r.Primary(), name)
+	created, err := tables.Describe(ctx, r.Primary(), name)
+	created.Limits = append(created.Limits, t.Limits...)
+	return created, err
 }

@@ -177,14 +177,13 @@ func (w *writer) replicable(ctx context.Context, table tables.Name, p tables.Pro
 	}
 	t, err := tables.Describe(ctx, w.Primary(), table)
 	p, changed := t.Replicable(p)
-	blockers, _ := w.Cluster.Review(check.Difference{
+	if err != nil || !changed {
+		return p, err
+	}
+	return p, w.accept(check.Difference{
 		Object: []string{table.Database, p.Name}, Remedy: "create the trigger without that mode",
 		Cause: "the trigger loses NO_BACKSLASH_ESCAPES, with which a replica cannot parse the expressions of its table",
 	})
-	if changed && len(blockers) > 0 {
-		return p, RefusedError{blockers[0]}
-	}
-	return p, err
 }
 
 // dropStatements returns none for the zero value.
