@@ -16,7 +16,7 @@ import (
 )
 
 // InsertedPrefix begins the UUIDs of the transactions of an Insertion.
-const InsertedPrefix = "feedfeed-"
+const InsertedPrefix = "feedfeed"
 
 var errMoved = errors.New("the primary is no longer at the point of the copy")
 

@@ -46,6 +46,8 @@ type lastingError struct{ error }
 
 func (e lastingError) Unwrap() error { return e.error }
 
+func isLasting(err error) bool { return errors.As(err, &lastingError{}) }
+
 // handle starts background work with the context life.
 func (a *Agent) handle(life context.Context, r control.Request) (report control.Report) {
 	a.mu.Lock()
@@ -55,8 +57,7 @@ func (a *Agent) handle(life context.Context, r control.Request) (report control.
 	}
 	a.sequence = r.Sequence()
 	if err := a.step(life, r, &report); err != nil {
-		_, lasting := errors.AsType[lastingError](err)
-		report.Problem, report.Temporary, report.Done = err.Error(), !lasting, false
+		report.Problem, report.Temporary, report.Done = err.Error(), !isLasting(err), false
 	}
 	return report
 }
@@ -102,7 +103,7 @@ func (a *Agent) follow(ctx context.Context, r control.Request, report *control.R
 	state := a.stream.state()
 	report.LagSeconds, report.Checkpoints = state.lag, state.checkpoints
 	problem := errors.Join(a.verifier.recheckLabels(ctx, r), a.verifier.report(report))
-	if state.problem != nil {
+	if state.problem != nil && (isLasting(state.problem) || !isLasting(problem)) {
 		return state.problem
 	}
 	if problem != nil || !r.WantsCutover {

@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/verification"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 func TestAnotherHistoryDiscardsTheVerification(t *testing.T) {
@@ -54,5 +55,13 @@ func TestOnlyARecurringApplierErrorIsLasting(t *testing.T) {
 			errors.As(got, &lastingError{}) != (c.want == "refused") {
 			t.Errorf("%+v: the problem is %#v", c, got)
 		}
+	}
+}
+
+func TestARepairIsNotTakenForAClientsWrite(t *testing.T) {
+	const rest = "-aaaa-aaaa-aaaa-aaaaaaaaaaaa:1"
+	applied, err := gtid.Parse("feedfeed" + rest + ",11111111" + rest)
+	if got := (&stream{Feed: &feed.Feed{}, applied: applied}).committedLocally(); err != nil || got.String() != "11111111"+rest {
+		t.Errorf("the instances have committed %s (%v)", got, err)
 	}
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/repair"
@@ -118,12 +119,7 @@ func (p *pass) repair(ctx context.Context, names []tables.Name) error {
 	began := time.Now()
 	p.log.Info("Copying tables again", "tables", fmt.Sprint(names))
 	err := p.repairer.Tables(ctx, names, func(group []tables.Name) {
-		for _, m := range p.results.State().Mismatches {
-			if slices.ContainsFunc(group, func(name tables.Name) bool { return name.String() == m.Table }) {
-				difference, _, _ := strings.Cut(m.Message, "; ")
-				p.repaired(m.Table, difference)
-			}
-		}
+		p.recordRepairs(group)
 		p.results.Replaced(group)
 	})
 	switch {
@@ -132,9 +128,23 @@ func (p *pass) repair(ctx context.Context, names []tables.Name) error {
 		return nil
 	case errors.As(err, &repair.RefusedError{}):
 		p.wasted += time.Since(began)
-		return lastingError{fmt.Errorf("%s cannot be copied again: %w", names[0], err)}
+		return lastingError{fmt.Errorf("a table cannot be copied again: %w", err)}
 	}
 	return fmt.Errorf("copy %s again: %w", names[0], err)
+}
+
+// recordRepairs names the tables of a group that were known to differ. A restart of the comparison forgets those.
+func (p *pass) recordRepairs(group []tables.Name) {
+	known := slices.DeleteFunc(p.results.State().Mismatches, func(m mysqlv1.ImportMismatch) bool {
+		return !slices.ContainsFunc(group, func(name tables.Name) bool { return name.String() == m.Table })
+	})
+	for _, m := range known {
+		difference, _, _ := strings.Cut(m.Message, "; ")
+		p.repaired(m.Table, difference)
+	}
+	if len(known) == 0 {
+		p.repaired(group[0].String(), "it differed, or a table that is joined to it")
+	}
 }
 
 func (p *pass) repaired(name, difference string) {

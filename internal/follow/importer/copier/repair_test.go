@@ -102,6 +102,10 @@ func TestImportGetsPastWhatItCannotApply(t *testing.T) {
 			XA START 'x'; INSERT INTO other.child VALUES (9, 9); XA END 'x'; XA PREPARE 'x'; XA COMMIT 'x'`, "error 1032",
 		},
 		{"DDL", "ALTER TABLE gone ADD x INT", "ALTER TABLE gone DROP x, RENAME moved; INSERT INTO moved VALUES (1)", "error 1091"},
+		{
+			"a definer that is not imported yet", "CREATE USER late; GRANT ALL ON shop.* TO late",
+			"CREATE DEFINER = late FUNCTION first_id() RETURNS INT DETERMINISTIC RETURN 1; CREATE VIEW calls AS SELECT first_id()", "view `shop`.`calls`",
+		},
 		{"a missing routine", "CREATE PROCEDURE p() DO 0", "ALTER PROCEDURE p COMMENT 'c'", "procedure `shop`.`p`"},
 		{
 			"renumbered rows", "DELETE FROM keyless WHERE n = 11; INSERT INTO keyless VALUES (11)",
@@ -112,6 +116,7 @@ func TestImportGetsPastWhatItCannotApply(t *testing.T) {
 		r.source.Exec(t, "USE shop; SET sql_log_bin = 0; "+c.unlogged+"; SET sql_log_bin = 1; "+c.logged)
 		expectText(t, r.settles(t), c.want)
 	}
+	expectValue(t, r.primary(), "SELECT SECURITY_TYPE FROM information_schema.ROUTINES WHERE ROUTINE_NAME = 'first_id'", "DEFINER")
 	r.notesDDLBeforeARestart(t)
 	r.undoesACommitInTheCluster(t)
 	written := stop()

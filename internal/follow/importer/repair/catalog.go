@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
@@ -109,7 +110,7 @@ func (m *moment) createAll(ctx context.Context, left []content.Object, refused m
 		var again []content.Object
 		before = len(created)
 		for _, o := range left {
-			switch err := m.create(ctx, o); {
+			switch err := m.createWithoutDefiners(ctx, o); {
 			case err == nil:
 				created = append(created, o)
 				delete(refused, o.String())
@@ -127,6 +128,24 @@ func (m *moment) createAll(ctx context.Context, left []content.Object, refused m
 		}
 	}
 	return created, nil
+}
+
+// createWithoutDefiners lets a view call functions whose definers the cluster gets only at the cutover. After an
+// interruption, those functions differ, and are created again.
+func (m *moment) createWithoutDefiners(ctx context.Context, o content.Object) error {
+	if o.Kind != content.KindView {
+		return m.create(ctx, o)
+	}
+	functions, err := tables.Query(ctx, m.Primary(), `SELECT ROUTINE_SCHEMA, ROUTINE_NAME FROM information_schema.ROUTINES
+		WHERE ROUTINE_TYPE = 'FUNCTION' AND SECURITY_TYPE = 'DEFINER'
+		AND CAST(DEFINER AS BINARY) NOT IN (SELECT CAST(CONCAT(User, '@', Host) AS BINARY) FROM mysql.user)`)
+	setSecurity := func(kind string) (failed error) {
+		for _, name := range functions {
+			failed = errors.Join(failed, m.exec(ctx, "ALTER FUNCTION "+identifier.Quote(name...)+" SQL SECURITY "+kind))
+		}
+		return failed
+	}
+	return errors.Join(err, setSecurity("INVOKER"), m.create(ctx, o), setSecurity("DEFINER"))
 }
 
 func (m *moment) learn(ctx context.Context, created []content.Object, repaired map[string]string) error {
