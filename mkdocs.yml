@@ -63,6 +63,7 @@ nav:
   - reference/labels-annotations.md
   - reference/webhooks.md
   - reference/backup-format.md
+  - reference/logical-copies.md
   - reference/compatibility.md
   - reference/glossary.md
   - benchmarks.md

@@ -19,7 +19,7 @@ func (a Accounts) backupAccount() []string {
 	return []string{
 		`CREATE USER IF NOT EXISTS ` + definition, `ALTER USER ` + definition,
 		`GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, RELOAD, PROCESS, REPLICATION CLIENT, SHOW_ROUTINE, BACKUP_ADMIN, ` +
-			`XA_RECOVER_ADMIN, CONNECTION_ADMIN ON *.* TO ` + account,
+			`CREATE TEMPORARY TABLES, XA_RECOVER_ADMIN, CONNECTION_ADMIN ON *.* TO ` + account,
 	}
 }
 

@@ -5,6 +5,7 @@ package engine
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -13,6 +14,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/replay"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
@@ -65,6 +68,9 @@ func (w *restoration) finish(ctx context.Context, stage plan.Stage, needed gtid.
 	if err == nil && !executed.Equal(w.plan.Set) {
 		err = task.Permanent(fmt.Errorf("the restored data has the GTID set %q instead of %q", executed, w.plan.Set))
 	}
+	if err == nil {
+		err = errors.Join(w.warnAboutNumbers(ctx, server.DB), w.warnAboutPrepared(ctx, server.DB))
+	}
 	if err != nil {
 		server.Kill()
 		return nil, err
@@ -107,7 +113,10 @@ func (w *restoration) downloadBinlogs(ctx context.Context, stage plan.Stage, nee
 			return nil, err
 		}
 	}
-	return log, log.Close()
+	if err := log.Close(); err != nil {
+		return nil, err
+	}
+	return log, log.Statements(func(s binlog.Statement) { w.numbered = autonumber.Note(w.numbered, s) })
 }
 
 func (w *restoration) addBinlogs(ctx context.Context, stage plan.Stage, log *replay.Log) error {

@@ -13,11 +13,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
+// clientSession names the character set, because MySQL 5.7 ignores the collation with which later clients connect.
+const clientSession = mycnf.DumpSession + ", NAMES utf8mb4"
+
 // query runs statements with the mysql program, in a session like that of mysqldump, and returns the escaped fields of
 // each row. Unlike a driver, it connects to any server that mysqldump can.
 func (r Runner) query(ctx context.Context, as login, statements string) ([][]string, error) {
 	cmd, output := as.command(ctx, r.Programs, "mysql", "--batch", "--skip-column-names", "--binary-mode", "--connect-timeout=20",
-		"--init-command="+mycnf.DumpSession)
+		"--init-command="+clientSession)
 	cmd.Stdin = strings.NewReader(statements)
 	text, err := cmd.Output()
 	if err != nil {
@@ -54,7 +57,7 @@ func (r Runner) sessionOptions(ctx context.Context, as login) ([]string, error) 
 		return nil, output.Explain("read the options of mysqldump", err)
 	}
 	if bytes.Contains(help, []byte("--init-command")) {
-		return []string{"--init-command=" + mycnf.DumpSession}, nil
+		return []string{"--init-command=" + clientSession}, nil
 	}
 	limited, err := r.query(ctx, as, `SELECT 1 FROM DUAL WHERE @@GLOBAL.sql_select_limit < 18446744073709551615`)
 	if len(limited) > 0 {

@@ -6,14 +6,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
+	"github.com/go-sql-driver/mysql"
+
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 // dumpExternal dumps one database, or all except the system schemas, of a server that the operator does not manage.
@@ -41,9 +47,53 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 			server.User, server.Host))
 	}
 	r.begin(task.StageUploading, 0)
-	_, err = r.dump(ctx, upload, &manifest, as,
-		dumpContent{options: []string{"--set-gtid-purged=OFF", "--no-tablespaces"}, databases: databases})
+	rows, err := externalRows(ctx, *server, as.password, manifest.MySQLVersion)
+	if err == nil {
+		defer rows.close()
+	} else {
+		manifest.Warnings = append(manifest.Warnings, "only mysqldump can read this server, which rounds FLOAT values, drops the types "+
+			"in JSON documents, and replaces 4-byte characters in labels and defaults: "+err.Error())
+	}
+	err = r.dump(ctx, upload, &manifest, as, dumpContent{options: []string{"--no-tablespaces"}, databases: databases, rows: rows})
 	return manifest, err
+}
+
+// externalRows begins a snapshot. The driver has fewer ciphers and authentication plugins than mysqldump.
+func externalRows(ctx context.Context, server task.External, password, version string) (_ *rowSource, err error) {
+	if strings.Contains(version, "MariaDB") || strings.HasPrefix(version, "5.") && !strings.HasPrefix(version, "5.7.") {
+		return nil, fmt.Errorf("it runs %s instead of MySQL 5.7 or later", version)
+	}
+	config, err := externalConfig(server, password)
+	if err != nil {
+		return nil, err
+	}
+	db, err := tables.OpenReader(config)
+	if err != nil {
+		return nil, err
+	}
+	rows, err := newRowSource(ctx, db)
+	if err != nil {
+		return nil, err
+	}
+	if err := rows.begin(ctx); err != nil {
+		rows.close()
+		return nil, err
+	}
+	return rows, nil
+}
+
+func externalConfig(server task.External, password string) (_ *mysql.Config, err error) {
+	var ca []byte
+	if server.CAFile != "" {
+		if ca, err = os.ReadFile(server.CAFile); err != nil {
+			return nil, err
+		}
+	}
+	config := mysql.NewConfig()
+	config.Net, config.Addr, config.User, config.Passwd = "tcp", net.JoinHostPort(server.Host, strconv.Itoa(server.Port)), server.User, password
+	config.Timeout, config.AllowFallbackToPlaintext = time.Minute, server.SSLMode == "PREFERRED"
+	config.TLS, err = source.ExternalTLS(server, string(ca))
+	return config, err
 }
 
 // inspectExternal records the server's version and returns its databases.

@@ -44,39 +44,53 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 	} else {
 		added = nil // the dump replaces the tables that list them
 	}
-	if err == nil {
-		err = w.load(ctx, server, backup)
-	}
 	if err != nil {
 		return err
 	}
-	err = errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, variables),
-		redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added))
-	if err != nil {
-		return err
-	}
-	return server.Stop(ctx)
-}
-
-func (w *restoration) load(ctx context.Context, server *tempserver.Server, backup plan.Manifest) error {
-	as := login{password: server.Password, options: []string{"--socket=" + server.Socket, "--user=" + naming.AccountManager}}
-	run := func(ctx context.Context, from io.Reader) error {
-		// Binary mode disables the client's own commands, so nothing in a dump can reach a shell.
-		cmd, output := as.command(ctx, w.Programs, "mysql", "--binary-mode")
-		cmd.Stdin = from
-		err := cmd.Run()
-		if err == nil {
-			return nil
+	// The XA transactions are prepared last, because their locks would block ALTER TABLE.
+	return w.spool(func(prepared io.Writer) error { return w.load(ctx, server, backup, prepared) }, func(prepared io.Reader) error {
+		err := errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, backup, variables),
+			redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added))
+		if err == nil && backup.PreparedSize > 0 {
+			err = w.runScript(ctx, server, backup, prepared)
 		}
-		if err = output.Explain("load the dump", err); !refusedStatement(output.String()) {
+		if err != nil {
 			return err
 		}
-		return task.Permanent(fmt.Errorf("%w; backup %s is of MySQL %s: restore it on the nearest version, or correct "+
-			"the object on a copy of the source, and back up that copy", err, backup.ID, backup.MySQLVersion))
-	}
-	return w.download(ctx, backup, func(ctx context.Context, from io.Reader) error {
-		return pipe(ctx, func(_ context.Context, to io.Writer) error { return sqldump.Adapt(from, to) }, run)
+		return server.Stop(ctx)
 	})
+}
+
+// load runs a dump, except for the statements that prepare XA transactions.
+func (w *restoration) load(ctx context.Context, server *tempserver.Server, backup plan.Manifest, prepared io.Writer) error {
+	return w.download(ctx, backup, func(ctx context.Context, from io.Reader) error {
+		return pipe(ctx, func(_ context.Context, to io.Writer) error {
+			if backup.PreparedSize == 0 {
+				return sqldump.Adapt(from, to)
+			}
+			err := sqldump.Adapt(io.LimitReader(from, backup.DataSize-backup.PreparedSize), to)
+			if err == nil {
+				_, err = io.Copy(prepared, from)
+			}
+			return err
+		}, func(ctx context.Context, from io.Reader) error { return w.runScript(ctx, server, backup, from) })
+	})
+}
+
+func (w *restoration) runScript(ctx context.Context, server *tempserver.Server, backup plan.Manifest, from io.Reader) error {
+	as := login{password: server.Password, options: []string{"--socket=" + server.Socket, "--user=" + naming.AccountManager}}
+	// Binary mode disables the client's own commands, so nothing in a dump can reach a shell.
+	cmd, output := as.command(ctx, w.Programs, "mysql", "--binary-mode")
+	cmd.Stdin = from
+	err := cmd.Run()
+	if err == nil {
+		return nil
+	}
+	if err = output.Explain("load the dump", err); !refusedStatement(output.String()) {
+		return err
+	}
+	return task.Permanent(fmt.Errorf("%w; backup %s is of MySQL %s: restore it on the nearest version, or correct "+
+		"the object on a copy of the source, and back up that copy", err, backup.ID, backup.MySQLVersion))
 }
 
 var statementError = regexp.MustCompile(`(?m)^ERROR (\d{4}) \(\w+\) at line `)
@@ -115,23 +129,30 @@ const (
 		) e JOIN information_schema.COLUMNS c USING (TABLE_SCHEMA, TABLE_NAME)
 		WHERE INSTR(e.expression, 'from_unixtime(') OR c.DATA_TYPE = 'timestamp'
 			AND INSTR(CAST(e.expression AS BINARY), CAST(sys.quote_identifier(c.COLUMN_NAME) AS BINARY)))`
+	withComputedIndex = `(TABLE_SCHEMA, TABLE_NAME) IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS
+		LEFT JOIN information_schema.COLUMNS USING (TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME)
+		WHERE EXPRESSION IS NOT NULL OR EXTRA LIKE '%VIRTUAL GENERATED%')`
+	withStored = `(TABLE_SCHEMA, TABLE_NAME) IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
+		WHERE EXTRA LIKE '%STORED GENERATED%')`
 )
 
 // rebuildTables rebuilds the tables whose derived data the load got wrong: a full-text index that was filled before the
-// stopword table was, and values that were generated in UTC, which is the time zone of every dump.
-func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, variables map[string]string) error {
-	var conditions []string
-	if variables["innodb_ft_server_stopword_table"]+variables["innodb_ft_user_stopword_table"] != "" {
-		conditions = append(conditions, withFullText)
-	}
-	zone := timeZone(variables)
-	if !slices.Contains([]string{"SYSTEM", "UTC", "+00:00"}, strings.ToUpper(zone)) {
-		conditions = append(conditions, withLocalTime)
-	}
+// stopword table was, and values that were generated in UTC, unless the dump has chosen their time zone.
+func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, backup plan.Manifest, variables map[string]string) error {
+	conditions, zone := rebuildConditions(backup, variables), timeZone(variables)
 	if len(conditions) == 0 {
 		return nil
 	}
-	tables, err := queryStrings(ctx, db, listTables+` AND TABLE_SCHEMA `+userSchemas+` AND (`+strings.Join(conditions, ` OR `)+`)`)
+	selected := listTables + ` AND TABLE_SCHEMA ` + userSchemas + ` AND (` + strings.Join(conditions, ` OR `) + `)`
+	recomputed, err := queryStrings(ctx, db, selected+` AND `+withLocalTime+` AND `+withStored)
+	if err != nil {
+		return err
+	}
+	if backup.ExactRows && len(recomputed) > 0 {
+		w.warn("stored generated columns of " + someOf(recomputed) + " may differ, because MySQL computes them again in the time zone " +
+			zone + " when it rebuilds the indexes of these tables")
+	}
+	tables, err := queryStrings(ctx, db, selected)
 	session := `SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0, time_zone = ` + mysql.Quote(zone)
 	for _, table := range tables {
 		if err := inSession(ctx, db, session, `ALTER TABLE `+table+` FORCE, ALGORITHM = COPY`); err != nil {
@@ -141,6 +162,20 @@ func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, variables m
 		}
 	}
 	return err
+}
+
+func rebuildConditions(backup plan.Manifest, variables map[string]string) (conditions []string) {
+	if variables["innodb_ft_server_stopword_table"]+variables["innodb_ft_user_stopword_table"] != "" {
+		conditions = append(conditions, withFullText)
+	}
+	switch {
+	case slices.Contains([]string{"SYSTEM", "UTC", "+00:00"}, strings.ToUpper(timeZone(variables))):
+	case !backup.ExactRows:
+		conditions = append(conditions, withLocalTime)
+	case backup.Timeline == task.ExternalTimeline: // it could not know the zone in which this cluster computes indexes
+		conditions = append(conditions, withLocalTime+` AND `+withComputedIndex)
+	}
+	return conditions
 }
 
 func timeZone(variables map[string]string) string {

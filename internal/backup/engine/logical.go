@@ -8,9 +8,9 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"math"
 	"os"
 	"os/exec"
-	"regexp"
 	"slices"
 	"strconv"
 	"time"
@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
@@ -49,37 +50,111 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 	if err != nil {
 		return err
 	}
-	var head []byte
 	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
-		if err := d.describe(ctx, manifest); err != nil {
-			return err
-		}
-		unlock, err := d.blockDDL(ctx)
-		if err != nil {
-			return err
-		}
-		defer unlock()
-		preamble, err := d.prepareDump(ctx, manifest)
-		if err != nil {
-			return err
-		}
-		b.begin(task.StageUploading, 0) // the size of the tables says little about that of their dump
-		head, err = b.dump(ctx, b.upload, manifest, login{
+		return b.dumpDonor(ctx, d, manifest, login{
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",
 				"--ssl-ca="+b.donorCAFile(), "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
-		}, dumpContent{options: []string{"--set-gtid-purged=COMMENTED"}, preamble: preamble})
-		return err
+		})
 	})
 	if err != nil {
-		return err
-	}
-	if manifest.GTIDSet, err = dumpGTIDSet(head); err != nil {
 		return err
 	}
 	primary, err := b.primaryWith(ctx, manifest.GTIDSet)
 	manifest.Epoch = primary.Epoch
 	return err
+}
+
+func (b clusterBackup) dumpDonor(ctx context.Context, d donor, manifest *plan.Manifest, as login) error {
+	if err := d.describe(ctx, manifest); err != nil {
+		return err
+	}
+	unlock, err := d.blockDDL(ctx)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	preamble, err := d.prepareDump(ctx, manifest)
+	if err != nil {
+		return err
+	}
+	db, err := b.client.Open(ctx, d.Instance, naming.AccountBackup, tables.OpenReader)
+	if err != nil {
+		return err
+	}
+	rows, err := newRowSource(ctx, db)
+	if err != nil {
+		return fmt.Errorf("connect to donor %s: %w", d.Name, err)
+	}
+	defer rows.close()
+	rows.own, rows.zone = true, timeZone(manifest.Variables)
+	xids, err := beginAtGTIDSet(ctx, rows, manifest)
+	if err != nil {
+		return fmt.Errorf("begin a snapshot on donor %s: %w", d.Name, err)
+	}
+	b.begin(task.StageUploading, 0) // the size of the tables says little about that of their dump
+	preamble = "SET @@SESSION.SQL_LOG_BIN= 0;\n/* SET @@GLOBAL.GTID_PURGED='+" + manifest.GTIDSet.String() + "'; */\n" + preamble
+	// The binlogs are read first, because they could be purged during the dump.
+	return b.spool(func(to io.Writer) error { return b.dumpPrepared(ctx, xids, manifest, to) }, func(prepared io.Reader) error {
+		return b.dump(ctx, b.upload, manifest, as, dumpContent{preamble: preamble, rows: rows, prepared: prepared})
+	})
+}
+
+// beginAtGTIDSet blocks commits while it begins the snapshot, and returns the XA transactions that were prepared then.
+func beginAtGTIDSet(ctx context.Context, rows *rowSource, manifest *plan.Manifest) (xids []string, _ error) {
+	// The first statement waits for long queries without blocking the writes to other tables.
+	err := tables.Exec(ctx, rows.conn, "SET lock_wait_timeout = 86400", "FLUSH LOCAL TABLES", "FLUSH TABLES WITH READ LOCK")
+	if err == nil {
+		err = rows.begin(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	executed, err := tables.QueryRow(ctx, rows.conn, "SELECT @@GLOBAL.gtid_executed")
+	if err == nil {
+		manifest.GTIDSet, err = gtid.Parse(executed[0])
+	}
+	if err == nil {
+		xids, err = listPrepared(ctx, rows.conn)
+	}
+	return xids, errors.Join(err, tables.Exec(ctx, rows.conn, "UNLOCK TABLES"))
+}
+
+func (b clusterBackup) dumpPrepared(ctx context.Context, xids []string, manifest *plan.Manifest, to io.Writer) error {
+	if len(xids) == 0 {
+		return nil
+	}
+	primary, err := b.primaryWith(ctx, manifest.GTIDSet)
+	if err != nil {
+		return err
+	}
+	search := preparedSearch{client: b.client, primary: primary, snapshot: manifest.GTIDSet}
+	missing, err := search.writePrepared(ctx, xids, timeZone(manifest.Variables), to)
+	if err != nil {
+		return fmt.Errorf("read the prepared XA transactions: %w", err)
+	}
+	if len(missing) > 0 {
+		manifest.Warnings = append(manifest.Warnings, "the backup lacks the prepared XA transactions "+someOf(missing)+", and cannot be "+
+			"restored past their end, because MySQL shows their rows only in binlogs that the primary does not have; end them and "+
+			"back up again, or use the method Physical")
+	}
+	return nil
+}
+
+// spool passes what produce has written to consume, through a file.
+func (r Runner) spool(produce func(io.Writer) error, consume func(io.Reader) error) error {
+	file, err := os.CreateTemp(r.Task.WorkDir, "spool")
+	if err != nil {
+		return fmt.Errorf("create a temporary file: %w", err)
+	}
+	defer func() { _, _ = file.Close(), os.Remove(file.Name()) }() // the directory is deleted anyway
+	if err := produce(file); err != nil {
+		return err
+	}
+	if _, err := file.Seek(0, io.SeekStart); err != nil {
+		return err
+	}
+	return consume(file)
 }
 
 // blockDDL holds the backup lock. DDL is not part of a snapshot, so on a primary it would make the dump disagree with
@@ -106,11 +181,15 @@ type dumpContent struct {
 	// databases is empty for all, including the accounts.
 	databases []string
 	preamble  string
+	// rows is nil for a server that only mysqldump can read.
+	rows *rowSource
+	// prepared, which may be nil, ends the dump.
+	prepared io.Reader
 }
 
 func (c dumpContent) arguments(omitted []sqldump.View) []string {
 	arguments := slices.Concat(c.options,
-		[]string{"--single-transaction", "--routines", "--triggers", "--events", "--hex-blob", "--column-statistics=0"})
+		[]string{"--single-transaction", "--set-gtid-purged=OFF", "--routines", "--triggers", "--events", "--hex-blob", "--column-statistics=0"})
 	for _, view := range omitted {
 		arguments = append(arguments, "--ignore-table="+view.Database+"."+view.Name)
 	}
@@ -120,51 +199,84 @@ func (c dumpContent) arguments(omitted []sqldump.View) []string {
 	return slices.Concat(arguments, []string{"--databases", "--"}, c.databases)
 }
 
-// dump uploads a preamble, the output of mysqldump while it runs and the invalid views. It returns the beginning of
-// that output.
-func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what dumpContent) ([]byte, error) {
+// dump uploads a preamble, the databases, the invalid views and the prepared transactions.
+func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *plan.Manifest, as login, what dumpContent) error {
+	const shownColumns = 20
 	session, err := r.sessionOptions(ctx, as)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	views, err := r.invalidViews(ctx, as, what.databases)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if len(views) > 0 {
 		manifest.Warnings = append(manifest.Warnings, invalidViewsWarning(views))
 	}
-	ends := &dumpEnds{}
 	err = r.uploadStream(ctx, upload, manifest, func(ctx context.Context, to io.Writer) error {
-		if _, err := io.WriteString(to, what.preamble); err != nil {
-			return err
+		_, err := io.WriteString(to, what.preamble)
+		if err == nil {
+			manifest.Time, err = r.writeDatabases(ctx, as, slices.Concat(session, what.arguments(views)), what.rows, to)
 		}
-		cmd, output := as.command(ctx, r.Programs, "mysqldump", slices.Concat(session, what.arguments(views))...)
-		cmd.Stdout, cmd.WaitDelay = io.MultiWriter(ends, to), 0 // a slow store may delay the end of the output
-		if err := cmd.Run(); err != nil {
-			return explainSetting(output.Explain("mysqldump failed", err), output.String())
+		if err == nil {
+			_, err = io.WriteString(to, sqldump.CreateViews(views))
 		}
-		if !ends.complete() {
-			return output.Explain("mysqldump failed", errors.New("the dump is truncated"))
+		if err == nil && what.prepared != nil {
+			manifest.PreparedSize, err = io.Copy(to, what.prepared)
 		}
-		_, err := io.WriteString(to, sqldump.CreateViews(views))
 		return err
 	})
-	manifest.Time = ends.snapshotBy
-	return ends.head, err
+	if what.rows != nil {
+		manifest.ExactRows, manifest.Warnings = true, append(manifest.Warnings, what.rows.limits.Warnings(shownColumns)...)
+		for _, warning := range what.rows.limits.Warnings(math.MaxInt) {
+			r.Log.Info("Some columns are not exact", "warning", warning)
+		}
+	}
+	return err
 }
 
-// dumpEnds keeps the beginning of a dump, which has its GTID set, and the end, which says that it is complete.
+// writeDatabases returns a moment at which the snapshot existed. The outline goes to a file, because the session of
+// mysqldump would time out while the rows are written.
+func (r Runner) writeDatabases(ctx context.Context, as login, arguments []string, rows *rowSource, to io.Writer) (time.Time, error) {
+	if rows == nil {
+		return r.mysqldump(ctx, as, arguments, to)
+	}
+	outline := rows.outline(ctx)
+	err := r.spool(func(file io.Writer) error {
+		_, err := r.mysqldump(ctx, as, append([]string{outline.Where()}, arguments...), file)
+		return err
+	}, func(file io.Reader) error { return outline.Complete(file, to) })
+	if errors.Is(err, sqldump.ErrAmbiguous) {
+		err = task.Permanent(fmt.Errorf("%w; create it again from a client that uses utf8mb4, and without dollar quotes", err))
+	}
+	return rows.began, err
+}
+
+func (r Runner) mysqldump(ctx context.Context, as login, arguments []string, to io.Writer) (snapshotBy time.Time, _ error) {
+	ends := &dumpEnds{}
+	cmd, output := as.command(ctx, r.Programs, "mysqldump", arguments...)
+	cmd.Stdout, cmd.WaitDelay = io.MultiWriter(ends, to), 0 // a slow store may delay the end of the output
+	if err := cmd.Run(); err != nil {
+		return time.Time{}, explainSetting(output.Explain("mysqldump failed", err), output.String())
+	}
+	if !ends.complete() {
+		return time.Time{}, output.Explain("mysqldump failed", errors.New("the dump is truncated"))
+	}
+	return ends.snapshotBy, nil
+}
+
+// dumpEnds notes when a dump began, and keeps its end, which says that it is complete.
 type dumpEnds struct {
-	head, tail []byte
-	// snapshotBy is when head last grew. mysqldump has taken its snapshot before it prints the GTID set or any row.
+	size int
+	tail []byte
+	// snapshotBy is when the first megabyte had arrived. mysqldump has taken its snapshot before it prints any row.
 	snapshotBy time.Time
 }
 
 func (d *dumpEnds) Write(p []byte) (int, error) {
 	const headSize, tailSize = 1 << 20, 256
-	if room := headSize - len(d.head); room > 0 {
-		d.head, d.snapshotBy = append(d.head, p[:min(room, len(p))]...), time.Now()
+	if d.size < headSize {
+		d.size, d.snapshotBy = d.size+len(p), time.Now()
 	}
 	d.tail = append(d.tail, p[max(0, len(p)-tailSize):]...)
 	d.tail = d.tail[max(0, len(d.tail)-tailSize):]
@@ -174,14 +286,4 @@ func (d *dumpEnds) Write(p []byte) (int, error) {
 func (d *dumpEnds) complete() bool {
 	tail := bytes.TrimSpace(d.tail)
 	return bytes.HasPrefix(tail[bytes.LastIndexByte(tail, '\n')+1:], []byte("-- Dump completed"))
-}
-
-var gtidPurged = regexp.MustCompile(`(?m)^/\* SET @@GLOBAL.GTID_PURGED='\+?([^']*)'`)
-
-func dumpGTIDSet(head []byte) (gtid.Set, error) {
-	match := gtidPurged.FindSubmatch(head)
-	if match == nil {
-		return gtid.Set{}, errors.New("the dump does not state its GTID set")
-	}
-	return gtid.Parse(string(match[1]))
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
-// prepareDump returns the statements for the objects that mysqldump omits although tables depend on them, and notes in
-// the manifest what the dump will not reproduce.
+// prepareDump returns the statements for the objects that mysqldump omits although tables depend on them.
 func (d donor) prepareDump(ctx context.Context, manifest *plan.Manifest) (preamble string, err error) {
 	tablespaces, err := d.tablespaces(ctx)
 	if err != nil {
@@ -22,18 +21,7 @@ func (d donor) prepareDump(ctx context.Context, manifest *plan.Manifest) (preamb
 	if err != nil {
 		return "", err
 	}
-	if err := d.recordRowFormat(ctx, manifest); err != nil {
-		return "", err
-	}
-	rounded, err := queryStrings(ctx, d.db, `SELECT CONCAT_WS('.', TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME)
-		FROM information_schema.COLUMNS JOIN information_schema.TABLES USING (TABLE_SCHEMA, TABLE_NAME)
-		WHERE DATA_TYPE = 'float' AND NUMERIC_SCALE IS NULL AND GENERATION_EXPRESSION = '' AND TABLE_TYPE = 'BASE TABLE'
-			AND TABLE_SCHEMA `+userSchemas+` ORDER BY 1 LIMIT 20`)
-	if len(rounded) > 0 {
-		manifest.Warnings = append(manifest.Warnings, "mysqldump rounds FLOAT values to six digits (change the columns "+
-			"to DOUBLE, or use the method Physical), for example in "+strings.Join(rounded, ", "))
-	}
-	return tablespaces + systems, err
+	return tablespaces + systems, d.recordRowFormat(ctx, manifest)
 }
 
 func (d donor) tablespaces(ctx context.Context) (string, error) {

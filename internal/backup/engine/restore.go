@@ -11,6 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -26,6 +27,8 @@ type restoration struct {
 	// builds counts the plans whose data has been downloaded.
 	builds   int
 	warnings []string
+	// numbered are the tables to which the replay has added AUTO_INCREMENT values.
+	numbered []autonumber.Table
 	// usedSnapshot is true once the data of a work volume from a snapshot has been taken, and snapshotRejection is why
 	// the restore then had to look for another base.
 	usedSnapshot      bool

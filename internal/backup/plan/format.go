@@ -33,7 +33,7 @@ type Method string
 const (
 	// Physical backups are a tar archive of a data directory after a clean shutdown.
 	Physical Method = "physical"
-	// Logical backups are the output of mysqldump.
+	// Logical backups are SQL in the layout of mysqldump.
 	Logical Method = "logical"
 	// Incremental backups are a binlog file with the transactions that follow the parent backup.
 	Incremental Method = "incremental"
@@ -73,6 +73,10 @@ type Manifest struct {
 	Recipient string `json:"recipient,omitempty"`
 	// DataSize is the length of the stream before compression.
 	DataSize int64 `json:"dataSize"`
+	// ExactRows is true for a dump whose rows the Job has written itself, each in the time zone of its generated values.
+	ExactRows bool `json:"exactRows,omitempty"`
+	// PreparedSize is the length of the statements at the end of a dump that prepare XA transactions.
+	PreparedSize int64 `json:"preparedSize,omitempty"`
 	// Parts, decrypted, decompressed and concatenated in order, are the stream. A large backup has Pages instead.
 	Parts []Part `json:"parts"`
 	Pages []Page `json:"pages,omitempty"`

@@ -98,6 +98,16 @@ func (l *Log) addTransaction(stream *binlog.Stream, tx *binlog.Transaction) erro
 // Added returns the transactions in the log.
 func (l *Log) Added() gtid.Set { return l.added.Set() }
 
+// Statements passes the statements of a closed log to visit, in order. It must precede Apply.
+func (l *Log) Statements(visit func(binlog.Statement)) error {
+	for i := range l.files {
+		if err := new(binlog.Follower).Read(filepath.Join(l.datadir, fileName(i+1)), visit); err != nil {
+			return fmt.Errorf("read the statements of the relay log: %w", err)
+		}
+	}
+	return nil
+}
+
 // Close completes the files. It may be called more than once.
 func (l *Log) Close() error {
 	if errors.Is(l.err, errLogClosed) {

@@ -25,6 +25,9 @@ const (
 
 	// loadMode begins the line that sets the SQL mode for all rows.
 	loadMode = "/*!40101 SET @OLD_SQL_MODE=@@SQL_MODE, SQL_MODE='"
+	// saveMode precedes the SQL mode of a program.
+	saveMode    = "/*!50003 SET @saved_sql_mode "
+	createEvent = "/*!50106 CREATE*/"
 
 	quotedName = "`(?:[^`]|``)+`"
 )
@@ -37,9 +40,10 @@ var (
 	compressed       = regexp.MustCompile(`^[^']* KEY_BLOCK_SIZE=(\d+)`)
 )
 
-// Adapt copies a dump with four changes. It allows invalid dates, which the load would turn into zeros. It drops the
+// Adapt copies a dump with these changes. It allows invalid dates, which the load would turn into zeros. It drops the
 // SQL modes that no longer exist from the settings of routines, triggers and events. It creates a general
 // tablespace before the first table in it, which mysqldump omits. And it halves large binary values; see copyInsert.
+// It also applies LoadableEvent, which the dumps of earlier releases lack.
 func Adapt(from io.Reader, to io.Writer) error {
 	in := bufio.NewReaderSize(from, lineBuffer)
 	a := adapter{out: bufio.NewWriterSize(to, lineBuffer), tablespaces: map[string]bool{
@@ -79,6 +83,8 @@ type adapter struct {
 	modeSet                   bool
 	// rowsFollow is true after the line that precedes the rows of a table.
 	rowsFollow bool
+	// programMode is the line that last set the SQL mode of a program.
+	programMode string
 }
 
 // line examines a line, or the first piece of a long one, and returns what to write for it.
@@ -86,9 +92,10 @@ func (a *adapter) line(line []byte) []byte {
 	modeFollows, tableFollows := a.modeFollows, a.tableFollows
 	a.tableFollows = setCharacterSet.Match(line)
 	a.rowsFollow = bytes.HasPrefix(line, []byte("/*!40000 ALTER TABLE `")) && bytes.HasSuffix(line, []byte("` DISABLE KEYS */;\n"))
-	a.modeFollows = bytes.HasPrefix(line, []byte("/*!50003 SET @saved_sql_mode "))
+	a.modeFollows = bytes.HasPrefix(line, []byte(saveMode))
 	switch {
 	case modeFollows:
+		a.programMode = string(line)
 		return withoutRemovedModes(line)
 	case !a.modeSet && bytes.HasPrefix(line, []byte(loadMode)):
 		a.modeSet = true
@@ -103,7 +110,14 @@ func (a *adapter) line(line []byte) []byte {
 			a.tablespaces[string(match[1])] = true
 		}
 	}
-	return line
+	return a.event(line)
+}
+
+func (a *adapter) event(line []byte) []byte {
+	if !bytes.HasPrefix(line, []byte(createEvent)) {
+		return line
+	}
+	return []byte(LoadableEvent(string(line), a.programMode))
 }
 
 func (a *adapter) write(piece []byte) error {

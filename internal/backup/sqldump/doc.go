@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package sqldump adapts the output of mysqldump, so that a new server of a supported series can load it.
+// Package sqldump completes the output of mysqldump with exact tables and rows, and adapts it, so that a new server of
+// a supported series can load it.
 package sqldump

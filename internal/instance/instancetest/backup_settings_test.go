@@ -119,12 +119,10 @@ func TestRestoreFallsBackToAnOlderBackup(t *testing.T) {
 	app.exec("INSERT INTO t VALUES (1, 1.2345678)")
 	k.backup("physical", plan.Physical)
 
-	// The dump rounds the value, so that the replayed UPDATE does not find its row.
-	dump := k.base
-	dump.Kind, dump.Backup = task.KindBackup, &task.Backup{ID: "rounded", Method: plan.Logical, Donors: []string{"db-0"}, RetentionDays: 7}
-	if got := k.run(dump); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "app.t.reading") {
-		t.Fatalf("a dump of a FLOAT column ends with %s %+v", got.Error, got.Backup)
-	}
+	// The dump has another value, so that the replayed UPDATE does not find its row.
+	w.script("db-0", "SET sql_log_bin = 0; UPDATE app.t SET reading = 1.23457")
+	k.backup("rounded", plan.Logical)
+	w.script("db-0", "SET sql_log_bin = 0; UPDATE app.t SET reading = 1.2345678")
 	app.exec("UPDATE t SET id = 2")
 	k.backup("damaged", plan.Physical)
 	w.must(os.RemoveAll(filepath.Join(k.timelineDir(), "data", "damaged")))

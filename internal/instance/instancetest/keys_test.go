@@ -80,5 +80,7 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	k.backup("incremental", plan.Incremental)
 	if got := k.run(k.drill(task.Restore{SnapshotID: "incremental"})); got.Error != "" {
 		t.Errorf("the comparison cannot be replayed: %s", got.Error)
+	} else if strings.Contains(got.Restore.Warning, odd) {
+		t.Errorf("a table that has passed its comparison is named: %s", got.Restore.Warning)
 	}
 }

@@ -8,58 +8,22 @@ import (
 	"errors"
 	"fmt"
 
-	driver "github.com/go-sql-driver/mysql"
-
-	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 )
 
-// checks has a row for each table that was compared. It is replicated, so a new primary knows which checks are left.
-const checks = `mysql.keelson_row_checks`
+const checks = autonumber.Checks
 
 const createChecks = `CREATE TABLE IF NOT EXISTS ` + checks + ` (gtid VARCHAR(100) NOT NULL,
 	table_name VARCHAR(300) NOT NULL, checksum_of_primary VARCHAR(64) NOT NULL, PRIMARY KEY (gtid, table_name))
 	ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`
 
-// Errors of the server.
-const (
-	erBadDatabase = 1049
-	erNoSuchTable = 1146
-)
-
-func isMissing(err error) bool {
-	e, ok := errors.AsType[*driver.MySQLError](err)
-	return ok && (e.Number == erNoSuchTable || e.Number == erBadDatabase)
-}
-
-func (t table) quoted() string { return identifier.Quote(t.Schema) + "." + identifier.Quote(t.Name) }
-
-// isSettled reports whether a table is empty, had a primary key, or has been compared. It fails if the table does not
-// exist.
-func isSettled(ctx context.Context, conn *sql.Conn, t table) (bool, error) {
-	var settled bool
-	if err := conn.QueryRowContext(ctx, `SELECT NOT EXISTS (SELECT 1 FROM `+t.quoted()+`)`).Scan(&settled); err != nil || settled {
-		return settled, err
-	}
-	err := conn.QueryRowContext(ctx, `SELECT ? AND COUNT(*) > 0 FROM information_schema.STATISTICS
-		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND INDEX_NAME = 'PRIMARY'`, t.SameKeys, t.Schema, t.Name).Scan(&settled)
-	if err != nil || settled {
-		return settled, err
-	}
-	err = conn.QueryRowContext(ctx, `SELECT COUNT(*) > 0 FROM `+checks+` WHERE gtid = ? AND table_name = ?`,
-		t.GTID, t.quoted()).Scan(&settled)
-	if isMissing(err) {
-		return false, nil
-	}
-	return settled, err
-}
-
 // compare commits a transaction that a replica can apply only if its rows of the table equal the primary's. Writes to
 // the table wait while it is read. The connection must not be reused.
-func compare(ctx context.Context, conn *sql.Conn, t table) error {
+func compare(ctx context.Context, conn *sql.Conn, t autonumber.Table) error {
 	if err := checkWritable(ctx, conn); err != nil {
 		return err
 	}
-	if _, err := conn.ExecContext(ctx, `DO (SELECT 1 FROM `+checks+` LIMIT 1)`); isMissing(err) {
+	if _, err := conn.ExecContext(ctx, `DO (SELECT 1 FROM `+checks+` LIMIT 1)`); autonumber.IsMissing(err) {
 		if _, err := conn.ExecContext(ctx, createChecks); err != nil {
 			return fmt.Errorf("create %s: %w", checks, err)
 		}
@@ -69,7 +33,7 @@ func compare(ctx context.Context, conn *sql.Conn, t table) error {
 		`SET SESSION binlog_format = STATEMENT, SESSION transaction_isolation = 'REPEATABLE-READ',
 			SESSION sql_mode = 'STRICT_ALL_TABLES', SESSION group_concat_max_len = 1048576`,
 		`START TRANSACTION`,
-		`DO (SELECT 1 FROM ` + t.quoted() + ` LIMIT 1)`, // the metadata lock keeps the columns as they are
+		`DO (SELECT 1 FROM ` + t.Quoted() + ` LIMIT 1)`, // the metadata lock keeps the columns as they are
 	} {
 		if _, err := conn.ExecContext(ctx, statement); err != nil {
 			return fmt.Errorf("begin the comparison: %w", err)
@@ -81,8 +45,8 @@ func compare(ctx context.Context, conn *sql.Conn, t table) error {
 	}
 	// A server without a binlog is restoring a backup. It must not fail, because it has no primary to clone.
 	_, err = conn.ExecContext(ctx, `UPDATE /* fails if the rows of this table differ from those of the primary */ `+checks+
-		` SET checksum_of_primary = IF(checksum_of_primary = ? OR NOT @@GLOBAL.log_bin, ?, NULL) WHERE gtid = ? AND table_name = ?`,
-		sum, "="+sum, t.GTID, t.quoted())
+		` SET checksum_of_primary = IF(checksum_of_primary = ?, ?, IF(@@GLOBAL.log_bin, NULL, 'differs')) WHERE gtid = ? AND table_name = ?`,
+		sum, autonumber.Equal+sum, t.GTID, t.Quoted())
 	if err == nil {
 		err = checkWritable(ctx, conn)
 	}
@@ -108,7 +72,7 @@ func checkWritable(ctx context.Context, conn *sql.Conn) error {
 	return nil
 }
 
-func storeChecksum(ctx context.Context, conn *sql.Conn, t table) (sum string, err error) {
+func storeChecksum(ctx context.Context, conn *sql.Conn, t autonumber.Table) (sum string, err error) {
 	var columns string
 	err = conn.QueryRowContext(ctx, `SELECT GROUP_CONCAT(
 			'COALESCE(CRC32(CAST(', sys.quote_identifier(COLUMN_NAME), ' AS BINARY)), -1)' ORDER BY ORDINAL_POSITION)
@@ -121,11 +85,11 @@ func storeChecksum(ctx context.Context, conn *sql.Conn, t table) (sum string, er
 	// are hexadecimal literals, because the driver would take a question mark in a name for a placeholder.
 	_, err = conn.ExecContext(ctx, fmt.Sprintf(`INSERT INTO %s SELECT _utf8mb4 x'%x', _utf8mb4 x'%x', CONCAT(COUNT(*), ':',
 		BIT_XOR(CAST(CONV(LEFT(SHA2(CONCAT_WS(',', %s), 256), 16), 16, 10) AS UNSIGNED))) FROM %s`,
-		checks, t.GTID, t.quoted(), columns, t.quoted()))
+		checks, t.GTID, t.Quoted(), columns, t.Quoted()))
 	if err != nil {
 		return "", err
 	}
 	err = conn.QueryRowContext(ctx, `SELECT checksum_of_primary FROM `+checks+` WHERE gtid = ? AND table_name = ?`,
-		t.GTID, t.quoted()).Scan(&sum)
+		t.GTID, t.Quoted()).Scan(&sum)
 	return sum, err
 }

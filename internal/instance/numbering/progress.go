@@ -12,14 +12,15 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 )
 
 // progress is how far the binlog has been read, and which tables await their check.
 type progress struct {
 	// File is the binlog file that is being read. After a restart it is read again from its beginning.
-	File    string  `json:"file"`
-	Pending []table `json:"pending,omitempty"`
+	File    string             `json:"file"`
+	Pending []autonumber.Table `json:"pending,omitempty"`
 
 	follower binlog.Follower
 	stored   []byte
@@ -63,7 +64,7 @@ func (p *progress) read(paths layout.Paths) error {
 		if name := filepath.Base(path); name != p.File {
 			p.File, p.follower = name, binlog.Follower{}
 		}
-		if err := p.follower.Read(path, func(s binlog.Statement) { p.Pending = note(p.Pending, s) }); err != nil {
+		if err := p.follower.Read(path, func(s binlog.Statement) { p.Pending = autonumber.Note(p.Pending, s) }); err != nil {
 			return fmt.Errorf("read %s: %w", p.File, err)
 		}
 	}

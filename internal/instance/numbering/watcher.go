@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
@@ -38,7 +39,7 @@ type watcher struct {
 	progress *progress
 	// missing holds the tables that did not exist in the last pass. They are dropped only after the binlog has been read
 	// once more, which may show that they were renamed.
-	missing []table
+	missing []autonumber.Table
 }
 
 // Run implements component.Component.
@@ -74,14 +75,14 @@ func (w *watcher) pass(ctx context.Context, env component.Env, db *sql.DB) error
 	}
 	errs, wereMissing := []error{readErr}, w.missing
 	w.missing = nil
-	w.progress.Pending = slices.DeleteFunc(w.progress.Pending, func(t table) bool {
+	w.progress.Pending = slices.DeleteFunc(w.progress.Pending, func(t autonumber.Table) bool {
 		done, err := settle(ctx, env, db, t)
-		if isMissing(err) {
+		if autonumber.IsMissing(err) {
 			w.missing = append(w.missing, t)
 			return slices.Contains(wereMissing, t)
 		}
 		if err != nil {
-			errs = append(errs, fmt.Errorf("table %s: %w", t.quoted(), err))
+			errs = append(errs, fmt.Errorf("table %s: %w", t.Quoted(), err))
 		}
 		return done
 	})
@@ -89,7 +90,7 @@ func (w *watcher) pass(ctx context.Context, env component.Env, db *sql.DB) error
 }
 
 // settle compares a table if this instance is the open primary. It reports whether the table needs no further check.
-func settle(ctx context.Context, env component.Env, db *sql.DB, t table) (done bool, err error) {
+func settle(ctx context.Context, env component.Env, db *sql.DB, t autonumber.Table) (done bool, err error) {
 	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
 	defer cancel()
 	conn, err := db.Conn(ctx)
@@ -101,7 +102,7 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t table) (done b
 		err = conn.QueryRowContext(ctx, `SELECT CONNECTION_ID()`).Scan(&session)
 	}
 	if err == nil {
-		done, err = isSettled(ctx, conn, t)
+		done, err = autonumber.IsSettled(ctx, conn, t)
 	}
 	if snapshot, _ := env.Latest(); err != nil || done || !isOpen(snapshot) {
 		return done, errors.Join(err, conn.Close())
@@ -115,7 +116,7 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t table) (done b
 	}
 	env.Log.Info("Compared a table with the replicas, because an AUTO_INCREMENT column was added. A replica whose rows "+
 		"differ is re-cloned. Take a full backup, because replaying the statement may also number rows differently",
-		"table", t.quoted())
+		"table", t.Quoted())
 	return true, nil
 }
 

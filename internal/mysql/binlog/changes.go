@@ -62,6 +62,8 @@ type ChangeReader struct {
 	tables  map[int64]tableMap
 	decoder *zstd.Decoder
 	plain   *bufio.Reader
+	// raw, if it is set, receives the events instead of the visitor.
+	raw func(event []byte) error
 }
 
 // Close releases the decompressor.
@@ -104,8 +106,9 @@ func (r *ChangeReader) readEvent(in *bufio.Reader, trailer int64, visit Visitor)
 	}
 	kind, size := header[typeOffset], int64(binary.LittleEndian.Uint32(header[sizeOffset:]))
 	b := &body{in: in, left: size - trailer}
-	b.skip(headerSize)
-	if b.err == nil {
+	if r.raw != nil && kind != eventPayload {
+		err = r.readRaw(b)
+	} else if b.skip(headerSize); b.err == nil {
 		err = r.readBody(kind, b, visit)
 	}
 	b.left += trailer

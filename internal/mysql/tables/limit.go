@@ -72,7 +72,7 @@ func (l *Limits) Warnings(shown int) (warnings []string) {
 	}
 	for cause, names := range columns {
 		if len(names) > shown {
-			names = append(names[:shown], fmt.Sprintf("and %d more", len(names)-shown))
+			names = append(names[:shown], fmt.Sprintf("and %d more in the log of the Job", len(names)-shown))
 		}
 		warnings = append(warnings, strings.Join(names, ", ")+": "+string(cause))
 	}

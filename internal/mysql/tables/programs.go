@@ -136,5 +136,6 @@ func parseProgram(kind, name string, row []string) Program {
 	default:
 		p.Create, p.Session = row[2], session(row[1], row[4])
 	}
+	p.Create = sqldump.WithExactComment(p.Create, p.Session)
 	return p
 }

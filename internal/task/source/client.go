@@ -106,6 +106,11 @@ func (c *Client) DB(ctx context.Context, instance task.Instance, account string)
 	return c.pool(ctx, instance, account, OpenPool)
 }
 
+// Open is DB with other sessions.
+func (c *Client) Open(ctx context.Context, instance task.Instance, account string, open Opener) (*sql.DB, error) {
+	return c.pool(ctx, instance, account, open)
+}
+
 // pool reads the password for each connection, because the Secret is updated in place.
 func (c *Client) pool(ctx context.Context, instance task.Instance, account string, open Opener) (*sql.DB, error) {
 	config := c.Config(ctx, instance, account, "")

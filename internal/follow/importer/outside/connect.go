@@ -4,8 +4,6 @@ package outside
 
 import (
 	"context"
-	"crypto/tls"
-	"crypto/x509"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -18,8 +16,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
-	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 const connectTimeout = 10 * time.Second
@@ -54,8 +52,8 @@ func ReadCredentials(t task.Task) (c Credentials, _ error) {
 // Connect logs in. An error names the remedy. The caller must close DB.
 func Connect(ctx context.Context, to task.External, as Credentials) (_ *Server, err error) {
 	s := &Server{Login: feed.Source{Host: to.Host, Port: to.Port, User: as.user, Password: as.password}}
-	if s.Login.TLS, err = tlsConfig(to, as.ca); err != nil {
-		return nil, err
+	if s.Login.TLS, err = source.ExternalTLS(to, as.ca); err != nil {
+		return nil, fmt.Errorf("read ca.crt of spec.import.source.tls.caSecretRef: %w", err)
 	}
 	config := mysql.NewConfig()
 	config.Net, config.Addr, config.User, config.Passwd = "tcp", s.Login.String(), as.user, as.password
@@ -102,36 +100,6 @@ func (s *Server) remedy(err error) string {
 		return "correct that on the source"
 	}
 	return "check the host and the port, the source's bind_address, and firewalls"
-}
-
-func tlsConfig(to task.External, ca string) (*tls.Config, error) {
-	if to.SSLMode == "DISABLED" {
-		return nil, nil
-	}
-	//nolint:gosec // the user's mode decides what is verified
-	config := &tls.Config{MinVersion: tls.VersionTLS12, ServerName: to.Host, InsecureSkipVerify: to.SSLMode != "VERIFY_IDENTITY"}
-	for _, suite := range tls.CipherSuites() {
-		config.CipherSuites = append(config.CipherSuites, suite.ID)
-	}
-	// Many builds of MySQL 5.7 have no elliptic curves.
-	config.CipherSuites = append(config.CipherSuites, tls.TLS_RSA_WITH_AES_128_GCM_SHA256, tls.TLS_RSA_WITH_AES_256_GCM_SHA384)
-	if !strings.HasPrefix(to.SSLMode, "VERIFY_") {
-		return config, nil
-	}
-	roots, err := pki.ParseRoots([]byte(ca))
-	if err != nil {
-		return nil, fmt.Errorf("read ca.crt of spec.import.source.tls.caSecretRef: %w", err)
-	}
-	config.RootCAs = roots
-	config.VerifyConnection = func(state tls.ConnectionState) error {
-		between := x509.NewCertPool()
-		for _, c := range state.PeerCertificates[1:] {
-			between.AddCert(c)
-		}
-		_, err := state.PeerCertificates[0].Verify(x509.VerifyOptions{Roots: roots, Intermediates: between})
-		return err
-	}
-	return config, nil
 }
 
 // since returns the first statement from a version on, and the second before it.

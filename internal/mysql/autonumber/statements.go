@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package numbering
+package autonumber
 
 import (
 	"strings"
@@ -9,8 +9,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
-// table is a table that awaits its check.
-type table struct {
+// Table is a table that awaits its check.
+type Table struct {
 	// GTID is that of the statement that numbered the rows.
 	GTID   string `json:"gtid"`
 	Schema string `json:"schema"`
@@ -31,16 +31,16 @@ func is(words []lexer.Token, at int, keywords ...string) bool {
 	return at < len(words) && words[at].Is(keywords...)
 }
 
-// note returns the tables that await a check after a statement. It prefers a needless check to a missed one.
-func note(pending []table, s binlog.Statement) []table {
+// Note returns the tables that await a check after a statement. It prefers a needless check to a missed one.
+func Note(pending []Table, s binlog.Statement) []Table {
 	words := tokens(s)
 	if !is(words, 0, "ALTER", "RENAME") || !is(words, 1, "TABLE", "TABLES") {
 		return pending
 	}
-	var all []table
-	known, byName := map[table]bool{}, map[string][]table{} // without them, many renames would take quadratic time
-	key := func(t table) string { return strings.ToLower(t.quoted()) }
-	add := func(t table) {
+	var all []Table
+	known, byName := map[Table]bool{}, map[string][]Table{} // without them, many renames would take quadratic time
+	key := func(t Table) string { return strings.ToLower(t.Quoted()) }
+	add := func(t Table) {
 		if t.Name != "" && !known[t] {
 			all, known[t] = append(all, t), true
 			byName[key(t)] = append(byName[key(t)], t)
@@ -50,12 +50,12 @@ func note(pending []table, s binlog.Statement) []table {
 		add(t)
 	}
 	if is(words, 0, "ALTER") && numbersRows(words) {
-		add(tableAt(words, 2, table{GTID: s.GTID, Schema: s.Database, SameKeys: keepsKeys(words)}))
+		add(tableAt(words, 2, Table{GTID: s.GTID, Schema: s.Database, SameKeys: keepsKeys(words)}))
 	}
 	// A table that is renamed before its check is checked under its new name.
 	for _, r := range renames(words, s.Database) {
 		for _, t := range byName[key(r.from)] {
-			add(table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name, SameKeys: t.SameKeys})
+			add(Table{GTID: t.GTID, Schema: r.to.Schema, Name: r.to.Name, SameKeys: t.SameKeys})
 		}
 	}
 	return all
@@ -81,11 +81,11 @@ func keepsKeys(words []lexer.Token) bool {
 	return true
 }
 
-type rename struct{ from, to table }
+type rename struct{ from, to Table }
 
 func renames(words []lexer.Token, schema string) []rename {
 	var out []rename
-	in := table{Schema: schema}
+	in := Table{Schema: schema}
 	from := tableAt(words, 2, in)
 	for i := 2; i < len(words); i++ {
 		switch {
@@ -101,7 +101,7 @@ func renames(words []lexer.Token, schema string) []rename {
 }
 
 // tableAt returns t with the name, and the schema if there is one, that begins at a token.
-func tableAt(words []lexer.Token, at int, t table) table {
+func tableAt(words []lexer.Token, at int, t Table) Table {
 	if is(words, at+1, ".") {
 		t.Schema, at = words[at].Unquoted(), at+2
 	}

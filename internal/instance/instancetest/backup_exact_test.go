@@ -1,0 +1,64 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package instancetest
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+)
+
+const misprinted = `SET NAMES utf8mb4, time_zone = '+09:00'; USE app;
+	CREATE TABLE odd (e ENUM('👍', '👎'), f FLOAT DEFAULT 1234567.875, j JSON, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED,
+		g TEXT AS (CONCAT(e, '📁'''))) COLLATE utf8mb4_bin;
+	INSERT INTO odd (e, j, at) VALUES ('👍', JSON_ARRAY(1.50, NOW()), '2024-03-01 02:00:00');
+	CREATE TABLE audit SELECT f, j FROM odd; CREATE VIEW b AS SELECT f FROM audit; CREATE VIEW a AS SELECT f FROM b WHERE f > 0 WITH CHECK OPTION;
+	SET sql_mode = 'HIGH_NOT_PRECEDENCE,NO_BACKSLASH_ESCAPES'; CREATE EVENT once ON SCHEDULE AT '2037-01-01' DISABLE COMMENT 'a\' DO DO '\';
+	SET sql_mode = DEFAULT; CREATE TABLE t (id INT PRIMARY KEY); CREATE TABLE ledger (v INT); INSERT INTO ledger VALUES (1), (2);`
+
+// The first identifier is used twice, and the transactions are in two binlog files.
+const preparedTransactions = `USE app;
+	XA START 'a'; INSERT INTO t VALUES (1); XA END 'a'; XA PREPARE 'a'; XA COMMIT 'a';
+	XA START 'a'; UPDATE t SET id = 2 WHERE id = 1; SAVEPOINT s; INSERT INTO t VALUES (3); XA END 'a'; XA PREPARE 'a';
+	FLUSH BINARY LOGS; SET binlog_transaction_compression = ON;
+	XA START 'b', x'ff', 7; INSERT INTO t VALUES (4); XA END 'b', x'ff', 7; XA PREPARE 'b', x'ff', 7;
+	XA START 'c'; INSERT INTO t VALUES (5); XA END 'c'; XA PREPARE 'c';
+	XA START 'empty'; XA END 'empty'; XA PREPARE 'empty';`
+
+func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T) {
+	w := newWorld(t, 2)
+	w.build(2)
+	k := w.volumeTasks()
+	awaitArchive := k.archive()
+	w.script("db-0", misprinted+preparedTransactions)
+	k.backup("physical", plan.Physical)
+	k.backup("logical", plan.Logical)
+	w.equal() // the temporary table for the labels has created no GTID
+	w.script("db-0", "XA COMMIT 'a'; XA ROLLBACK 'c'; XA COMMIT 'empty'; DELETE FROM app.audit")
+	// The rows get another order on the primary than they have in the backups.
+	w.script("db-0", "USE app; SET sql_log_bin = 0; UPDATE ledger SET v = 3 - v; SET sql_log_bin = 1;"+addNumbers)
+	all := awaitArchive()
+
+	for _, id := range []string{"physical", "logical"} {
+		got := k.restoreInPlace(task.Restore{SnapshotID: id, GTIDSet: &all})
+		for _, want := range []string{"transactions X'62',X'ff',7 were prepared", "`app`.`ledger` may have other AUTO_INCREMENT"} {
+			if !strings.Contains(got.Warning, want) {
+				t.Errorf("the restore of the %s backup has the warning %q, without %q", id, got.Warning, want)
+			}
+		}
+		w.script("db-0", "XA COMMIT 'b', x'ff', 7; INSERT INTO app.odd (e) VALUES (2)")
+		app := w.connect("db-0")
+		app.expectRows("2,3,4")
+		app.expect("SELECT COUNT(*) FROM a", "0")
+		app.expect("SELECT EVENT_COMMENT FROM information_schema.EVENTS", `a\`)
+		app.expect("SELECT GROUP_CONCAT(CONCAT_WS(' ', g, f * 1e0, j -> '$[0]', JSON_TYPE(j -> '$[1]'), day) ORDER BY e) FROM odd",
+			"👍📁' 1234567.875 1.50 DATETIME 2024-03-01,👎📁' 1234567.875")
+	}
+
+	w.script("db-0", "XA START 'd'; DELETE FROM app.t; XA END 'd'; XA PREPARE 'd'; FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
+	if got := w.volumeTasks().tryDump("purged"); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "X'64',X'',1") {
+		t.Errorf("a dump after the binlog was purged ends with %s %+v", got.Error, got.Backup)
+	}
+}
