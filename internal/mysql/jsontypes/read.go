@@ -45,19 +45,20 @@ func Query(column string, samples []string, maxPaths int) string {
 			root.add(document, 0, &maxPaths)
 		}
 	}
-	// Each container adds a space for each member, so all values were found if only the root lacks a space.
-	return "CASE WHEN " + column + " IS NULL THEN NULL WHEN LENGTH(@json_found := " + root.query(column, "$") +
-		") + 1 = 2 * LENGTH(@json_found := REPLACE(@json_found, ' ', '')) THEN @json_found ELSE " + walk(column) + " END"
+	// Each container adds a space for each member, so all values were found if only the root lacks a space. LEFT
+	// leaves a very large document to the walk, whose limit would otherwise depend on the samples.
+	return "CASE WHEN " + column + " IS NULL THEN NULL WHEN LENGTH(@json_found := CAST(" + root.query(column, "'$'", 0) + " AS BINARY)) + 1 = " +
+		"2 * LENGTH(@json_found := REPLACE(LEFT(@json_found, 100000), ' ', '')) THEN @json_found ELSE " + walk(column) + " END"
 }
 
 // shape is the union of some documents. A field is nil if none of them has such a container here.
 type shape struct {
-	members  map[string]*shape
-	elements []*shape
+	members map[string]*shape
+	element *shape
 }
 
 func (s *shape) add(value any, depth int, room *int) {
-	const maxDepth = 8 // the server evaluates expressions recursively
+	const maxDepth = 6 // the server evaluates expressions recursively
 	if depth == maxDepth {
 		return
 	}
@@ -65,12 +66,12 @@ func (s *shape) add(value any, depth int, room *int) {
 	case map[string]any:
 		s.addMembers(container, depth, room)
 	case []any:
-		s.elements = slices.Grow(s.elements, 1)
-		for ; len(s.elements) < len(container) && *room > 0; *room-- {
-			s.elements = append(s.elements, &shape{})
+		if s.element == nil {
+			s.element = &shape{}
+			*room--
 		}
-		for i := range min(len(container), len(s.elements)) {
-			s.elements[i].add(container[i], depth+1, room)
+		for _, element := range container {
+			s.element.add(element, depth+1, room)
 		}
 	}
 }
@@ -96,8 +97,9 @@ func storedOrder[V any](object map[string]V) []string {
 	return slices.SortedFunc(maps.Keys(object), func(a, b string) int { return cmp.Or(len(a)-len(b), cmp.Compare(a, b)) })
 }
 
-func (s *shape) query(column, path string) string {
-	at := fmt.Sprintf("(%s, _utf8mb4 x'%x')", column, path)
+// query takes the path as arguments of CONCAT, and the number of arrays on it.
+func (s *shape) query(column, path string, arrays int) string {
+	at := "(" + column + ", CONCAT(" + path + "))"
 	container := " THEN CONCAT_WS('', 'p', SPACE(JSON_LENGTH" + at + ")"
 	var b strings.Builder
 	b.WriteString("CASE CAST(JSON_TYPE(JSON_EXTRACT" + at + ") AS BINARY)")
@@ -105,16 +107,16 @@ func (s *shape) query(column, path string) string {
 		b.WriteString(" WHEN 'OBJECT'" + container)
 		for _, key := range storedOrder(s.members) {
 			quoted, _ := json.Marshal(key) //nolint:errchkjson // a string
-			b.WriteString(", " + s.members[key].query(column, path+"."+string(quoted)))
+			b.WriteString(", " + s.members[key].query(column, fmt.Sprintf("%s, _utf8mb4 x'%x'", path, "."+string(quoted)), arrays))
 		}
 		b.WriteString(")")
 	}
-	if s.elements != nil {
-		b.WriteString(" WHEN 'ARRAY'" + container)
-		for i, element := range s.elements {
-			b.WriteString(", " + element.query(column, fmt.Sprintf("%s[%d]", path, i)))
-		}
-		b.WriteString(")")
+	if s.element != nil {
+		index, found := fmt.Sprint("@json_index", arrays), fmt.Sprint("@json_elements", arrays)
+		element := s.element.query(column, path+", '[', "+index+", ']'", arrays+1)
+		step := sequence(found+" := CONCAT("+found+", "+element+")", index+" := "+index+" + 1")
+		loop := sequence(index+" := 0", found+" := _binary''", "BENCHMARK(LEAST(JSON_LENGTH"+at+", 10000), "+step+")")
+		b.WriteString(" WHEN 'ARRAY'" + container + ", IF(LENGTH(" + loop + ") > 0, " + found + ", NULL))")
 	}
 	return b.String() + scalarCases + " END"
 }

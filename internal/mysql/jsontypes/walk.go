@@ -52,7 +52,7 @@ func visit(column string) string {
 			`@json_path := CONCAT(@json_path, '[', @json_next - 1, ']')`)+`)`,
 		`@json_recent := CONCAT(@json_recent, CASE CAST(JSON_TYPE(`+value+`) AS BINARY)`+scalarCases+
 			` WHEN 'OBJECT' THEN `+push(`@json_keys := `+keys,
-			`@json_todo := IF(LENGTH(@json_keys) > 1000000, NULL, CONCAT(`+members+`, @json_todo))`)+
+			`@json_todo := IF(LENGTH(@json_keys) + LENGTH(@json_path) * JSON_LENGTH(`+value+`) > 1000000, NULL, CONCAT(`+members+`, @json_todo))`)+
 			` WHEN 'ARRAY' THEN `+push(`@json_todo := CONCAT(@json_path, '\t0\t', JSON_LENGTH(`+value+`), '\n', @json_todo)`)+
 			` WHEN 'BLOB' THEN 'b' WHEN 'BIT' THEN 'b' WHEN 'OPAQUE' THEN 'b' END)`,
 	)
