@@ -135,8 +135,8 @@ func (b clusterBackup) dumpPrepared(ctx context.Context, xids []string, manifest
 	}
 	if len(missing) > 0 {
 		manifest.Warnings = append(manifest.Warnings, "the backup lacks the prepared XA transactions "+someOf(missing)+", and cannot be "+
-			"restored past their end, because MySQL shows their rows only in binlogs that the primary does not have; end them and "+
-			"back up again, or use the method Physical")
+			"restored past their end if they changed rows, because MySQL shows those only in binlogs that the primary does not have; "+
+			"end them and back up again, or use the method Physical")
 	}
 	return nil
 }

@@ -85,13 +85,16 @@ func (s *preparedSearch) locate(ctx context.Context, xids []string) (_ gtid.Set,
 			return err
 		})
 		for _, xid := range slices.Sorted(maps.Keys(last)) {
-			if last[xid].unusable {
+			if summary := last[xid]; !summary.unusable {
+				found.Add(summary.gtid)
+			} else if summary.started {
 				missing = append(missing, xid)
-			} else {
-				found.Add(last[xid].gtid)
 			}
 		}
 		xids, unread = slices.DeleteFunc(xids, func(xid string) bool { return last[xid].xid != "" }), unread.Intersect(starts[i])
+	}
+	if s.primary.Purged.IsEmpty() {
+		xids = nil // a transaction without changes is not logged, and neither is its end
 	}
 	return found.Set(), append(missing, xids...), err
 }
@@ -102,11 +105,13 @@ type xaSummary struct {
 	xid  string
 	// unusable is true for XA COMMIT, XA ROLLBACK, and changes in the statement format.
 	unusable bool
+	// started is true for the part that has the changes.
+	started bool
 }
 
 func (x *xaSummary) Statement(q binlog.Query) {
 	if words := strings.SplitN(q.Text, " ", 4); len(words) > 2 && words[0] == "XA" {
-		x.xid = words[2]
+		x.xid, x.started = words[2], x.started || words[1] == "START"
 	}
 	x.unusable = x.unusable || !binlog.IsPreparedStep(q.Text)
 }

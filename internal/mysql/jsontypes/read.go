@@ -68,7 +68,7 @@ func (s *shape) add(value any, depth int, room *int) {
 	case []any:
 		if s.element == nil {
 			s.element = &shape{}
-			*room--
+			*room -= shortArray + 1
 		}
 		for _, element := range container {
 			s.element.add(element, depth+1, room)
@@ -112,11 +112,23 @@ func (s *shape) query(column, path string, arrays int) string {
 		b.WriteString(")")
 	}
 	if s.element != nil {
-		index, found := fmt.Sprint("@json_index", arrays), fmt.Sprint("@json_elements", arrays)
-		element := s.element.query(column, path+", '[', "+index+", ']'", arrays+1)
-		step := sequence(found+" := CONCAT("+found+", "+element+")", index+" := "+index+" + 1")
-		loop := sequence(index+" := 0", found+" := _binary''", "BENCHMARK(LEAST(JSON_LENGTH"+at+", 10000), "+step+")")
-		b.WriteString(" WHEN 'ARRAY'" + container + ", IF(LENGTH(" + loop + ") > 0, " + found + ", NULL))")
+		b.WriteString(" WHEN 'ARRAY'" + container + s.element.queryElements(column, path, arrays) + ")")
 	}
 	return b.String() + scalarCases + " END"
+}
+
+// shortArray is the number of scalars in an array that get a constant path, which the server parses only once.
+const shortArray = 4
+
+func (s *shape) queryElements(column, path string, arrays int) string {
+	var b strings.Builder
+	first := 0
+	for ; s.members == nil && s.element == nil && first < shortArray; first++ {
+		b.WriteString(", " + s.query(column, fmt.Sprintf("%s, '[%d]'", path, first), arrays))
+	}
+	index, found := fmt.Sprint("@json_index", arrays), fmt.Sprint("@json_elements", arrays)
+	left := fmt.Sprintf("JSON_LENGTH(%s, CONCAT(%s)) - %d", column, path, first)
+	step := sequence(found+" := CONCAT("+found+", "+s.query(column, path+", '[', "+index+", ']'", arrays+1)+")", index+" := "+index+" + 1")
+	loop := sequence(fmt.Sprintf("%s := %d", index, first), found+" := _binary''", "BENCHMARK("+left+", "+step+")")
+	return b.String() + ", IF(" + left + " BETWEEN 1 AND 10000, IF(LENGTH(" + loop + ") > 0, " + found + ", NULL), NULL)"
 }
