@@ -68,11 +68,14 @@ func (s *rowSource) writeRows(ctx context.Context, name tables.Name, to io.Write
 	if err != nil {
 		return err
 	}
-	verb := "INSERT"
+	verb, zone := "INSERT", s.zone
+	if name.Database == "mysql" {
+		zone = "SYSTEM" // this database comes first, and brings the named time zones
+	}
 	if name.Database == "mysql" && (name.Table == "innodb_table_stats" || name.Table == "innodb_index_stats") {
 		verb = "INSERT IGNORE" // the dump does not recreate these tables
 	}
-	if err := (tables.Dumper{From: s.conn, Zone: s.zone, Limits: &s.limits}).Dump(ctx, t, verb, to); err != nil {
+	if err := (tables.Dumper{From: s.conn, Zone: zone, Limits: &s.limits}).Dump(ctx, t, verb, to); err != nil {
 		return fmt.Errorf("dump the rows of %s: %w", name, err)
 	}
 	return tables.Exec(ctx, s.conn, "ROLLBACK TO began")

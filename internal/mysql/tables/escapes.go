@@ -15,12 +15,16 @@ import (
 
 // OpenTable returns a statement that must precede Session on a server without a binlog.
 func (p Program) OpenTable() string {
-	m := triggerHeader.FindStringSubmatch(p.Create)
-	if p.Kind != "TRIGGER" || m == nil || !lexer.ParseMode(p.Session).NoBackslashEscapes {
+	mode := lexer.ParseMode(p.Session)
+	if p.Kind != "TRIGGER" || !mode.NoBackslashEscapes {
 		return "DO 0"
 	}
-	header := splitTokens(strings.TrimSuffix(p.Create, m[3]), lexer.ParseMode(p.Session))
-	return "DO (SELECT 1 FROM " + identifier.Quote(lexer.New(header[len(header)-1], lexer.Mode{ANSIQuotes: true}).Next().Unquoted()) + " LIMIT 0)"
+	var table lexer.Token // MySQL 5.7 prints the header as it was written
+	l := lexer.New(p.Create, mode)
+	for t := l.NextSQL(); t.Kind != lexer.End && !t.Is("FOR"); t = l.NextSQL() {
+		table = t
+	}
+	return "DO (SELECT 1 FROM " + identifier.Quote(table.Unquoted()) + " LIMIT 0)"
 }
 
 // Replicable returns a trigger of the table for a server with a binlog. Opening the table there would only move the
