@@ -44,7 +44,7 @@ func TestOutlineNeverOmitsRowsSilently(t *testing.T) {
 
 func TestStoredEventLoadsWithHighNotPrecedence(t *testing.T) {
 	const dump = saveMode + "= @@sql_mode */ ;;\n/*!50003 SET sql_mode = 'HIGH_NOT_PRECEDENCE' */ ;;\n" +
-		createEvent + " /*!50106 EVENT `a ON COMPLETION NOT PRESERVE` ON SCHEDULE AT '2037-01-01'%s ENABLE DO DO 1 */ ;;\n"
+		createEvent + " /*!50106 EVENT `a ON COMPLETION NOT PRESERVE` ON SCHEDULE AT '2037-01-01'%s ENABLE DO SET @a = 1 */ ;;\n"
 	var out strings.Builder
 	if err := Adapt(strings.NewReader(fmt.Sprintf(dump, " ON COMPLETION NOT PRESERVE")), &out); err != nil || out.String() != fmt.Sprintf(dump, "") {
 		t.Errorf("got %q and %v", out.String(), err)
@@ -54,7 +54,7 @@ func TestStoredEventLoadsWithHighNotPrecedence(t *testing.T) {
 func TestCommentLosesItsEscapesOnlyInTheHeader(t *testing.T) {
 	for statement, want := range map[string]string{
 		"CREATE FUNCTION `f`(comment INT\n) RETURNS int\n    COMMENT 'a%s'\nRETURN '\\\\'": `\`,
-		"CREATE EVENT `e` ON SCHEDULE EVERY 1 DAY ENABLE COMMENT 'a%s' DO DO 1":            `\`,
+		"CREATE EVENT `e` ON SCHEDULE EVERY 1 DAY ENABLE COMMENT 'a%s' DO SET @a = 1":            `\`,
 		"CREATE PROCEDURE `p`()\nALTER TABLE t\n    COMMENT 'a%s'":                         `\\`,
 	} {
 		if got := WithExactComment(fmt.Sprintf(statement, `\\`), "NO_BACKSLASH_ESCAPES"); got != fmt.Sprintf(statement, want) {

@@ -16,7 +16,7 @@ func (e *env) unusualDefinitions(t *testing.T) {
 		INSERT INTO t (id) VALUES (1);
 		SET sql_mode = 'NO_BACKSLASH_ESCAPES,HIGH_NOT_PRECEDENCE';
 		CREATE DEFINER = clerk TRIGGER noted BEFORE INSERT ON t FOR EACH ROW SET NEW.note = 'a\n';
-		CREATE DEFINER = clerk EVENT once ON SCHEDULE AT '2037-01-01' DISABLE DO DO 1`)
+		CREATE DEFINER = clerk EVENT once ON SCHEDULE AT '2037-01-01' DISABLE DO SET @a = 1`)
 	defer e.query(t, e.source, "DROP DATABASE other")
 	e.query(t, e.target, "GRANT ALL ON other.* TO clerk")
 	for _, object := range []task.Object{{Database: "other"}, {Database: "other", Table: "t", AsTable: "copy"}} {

@@ -15,7 +15,7 @@ const misprinted = `SET NAMES utf8mb4, time_zone = '+09:00'; USE app;
 		g TEXT AS (CONCAT(e, '📁'''))) COLLATE utf8mb4_bin;
 	INSERT INTO odd (e, j, at) VALUES ('👍', JSON_ARRAY(1.50, NOW()), '2024-03-01 02:00:00');
 	CREATE TABLE audit SELECT f, j FROM odd; CREATE VIEW b AS SELECT f FROM audit; CREATE VIEW a AS SELECT f FROM b WHERE f > 0 WITH CHECK OPTION;
-	SET sql_mode = 'HIGH_NOT_PRECEDENCE,NO_BACKSLASH_ESCAPES'; CREATE EVENT once ON SCHEDULE AT '2037-01-01' DISABLE COMMENT 'a\' DO DO '\';
+	SET sql_mode = 'HIGH_NOT_PRECEDENCE,NO_BACKSLASH_ESCAPES'; CREATE EVENT once ON SCHEDULE AT '2037-01-01' DISABLE COMMENT 'a\' DO SET @a = '\';
 	SET sql_mode = DEFAULT; CREATE TABLE t (id INT PRIMARY KEY); CREATE TABLE ledger (v INT); INSERT INTO ledger VALUES (1), (2);`
 
 // The first identifier is used twice, and the transactions are in two binlog files.

@@ -36,7 +36,7 @@ const (
 // The samples only affect the speed: a document is read faster if it has no paths besides the first maxPaths of theirs.
 func Query(column string, samples []string, maxPaths int) string {
 	if len(samples) == 0 {
-		return "IF(" + column + " IS NULL, NULL, " + walk(column) + ")"
+		return "IF(ISNULL(" + column + "), NULL, " + walk(column) + ")"
 	}
 	root := &shape{}
 	for _, sample := range samples {

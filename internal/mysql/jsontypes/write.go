@@ -119,7 +119,8 @@ func guessNumber(text string) byte {
 
 // writableType returns the type of a scalar, or the nearest one for which there is an expression.
 func (d *Document) writableType(kind byte, value []byte) byte {
-	nearest, possible := byte(typePlain), false
+	var possible bool
+	nearest := byte(typePlain)
 	switch kind {
 	case typeTimestamp: // it is a local time, so it can be outside of the range that the type has in UTC
 		text := string(value)

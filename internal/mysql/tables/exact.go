@@ -29,7 +29,7 @@ type recovery struct {
 }
 
 // recoverLiterals corrects the table's statement.
-func (t *Table) recoverLiterals(ctx context.Context, db Querier, scratch *sql.DB) error {
+func recoverLiterals(ctx context.Context, db Querier, scratch *sql.DB, t *Table) error {
 	var statement strings.Builder
 	rest := t.Shown
 	for _, c := range t.columns {

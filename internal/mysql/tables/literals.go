@@ -39,9 +39,10 @@ func splitTokens(text string, mode lexer.Mode) (tokens []string) {
 // closing returns the index of the parenthesis that closes the one at an index.
 func closing(tokens []string, at int) int {
 	for depth := 0; at < len(tokens); at++ {
-		if tokens[at] == "(" {
+		switch tokens[at] {
+		case "(":
 			depth++
-		} else if tokens[at] == ")" {
+		case ")":
 			if depth--; depth == 0 {
 				return at
 			}

@@ -104,7 +104,7 @@ func describe(ctx context.Context, db Querier, scratch *sql.DB, name Name) (Tabl
 		t.columns, err = readColumns(ctx, db, name, t.Shown)
 	}
 	if err == nil {
-		err = t.recoverLiterals(ctx, db, scratch)
+		err = recoverLiterals(ctx, db, scratch, &t)
 	}
 	if err == nil {
 		t.Definition, err = ParseDefinition(t.Statement, name.Database)
