@@ -99,8 +99,8 @@ func (e *Editor) convert(q *binlog.QueryEvent) {
 	q.Text = all.String()
 }
 
-// dropsMissingObject finds the removal of what may be a loadable function, and a list of which MySQL 5.7 has dropped the
-// tables that exist. A later server would drop none, and accept the error as the expected one.
+// dropsMissingObject finds the removal of what may be a loadable function, and a list of which MySQL 5.7 has dropped
+// the tables that exist. A later server would drop none, and accept the error as the expected one.
 func dropsMissingObject(l tokens, failure uint16) bool {
 	const unknownTable = 1051
 	return l.at(0).Is(wordDrop) && !l.at(2).Is("IF") &&

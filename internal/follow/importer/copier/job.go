@@ -140,8 +140,11 @@ func (j *job) check(ctx context.Context) error {
 	return nil
 }
 
-// review adds the findings for what cannot be copied exactly.
+// review adds the findings for what cannot be copied exactly. Only the log names every object.
 func (j *job) review(differences ...check.Difference) {
+	for _, d := range differences {
+		j.Log.Info("An object cannot be copied exactly", "warning", d.Name()+": "+d.Cause)
+	}
 	blockers, warnings := j.cluster.Review(differences...)
 	j.findings.Blockers, j.findings.Warnings = append(j.findings.Blockers, blockers...), append(j.findings.Warnings, warnings...)
 }

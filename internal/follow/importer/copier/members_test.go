@@ -18,8 +18,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
-// followWithMembers replaces the Job's server with two clones that refuse what a cluster refuses: a primary that follows
-// the source, and the returned replica, which gets only the primary's binlogs.
+// followWithMembers replaces the Job's server with two clones that refuse what a cluster refuses: a primary that
+// follows the source, and the returned replica, which gets only the primary's binlogs.
 func (r *rig) followWithMembers(t *testing.T) *sql.DB {
 	t.Helper()
 	dir := t.TempDir()
