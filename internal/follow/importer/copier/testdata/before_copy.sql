@@ -1,9 +1,10 @@
 -- SPDX-License-Identifier: Apache-2.0
 CREATE TABLE sales (id INT PRIMARY KEY, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED, hour INT AS (HOUR(at)), KEY (hour))
-INSERT INTO sales (id, at) VALUES (1, '2024-02-29 23:30:00'), (2, '2024-07-01 00:30:00'), (3, '2024-11-03 01:30:00')
--- The second 01:30 of the night in which the clocks go back.
+INSERT INTO sales (id, at) VALUES (1, '2024-02-29 23:30:00'), (2, '2024-07-01 00:30:00')
+-- 01:30 occurs twice in the night in which the clocks go back.
+SET time_zone = '-04:00'; INSERT INTO sales (id, at) VALUES (3, '2024-11-03 01:30:00')
 SET time_zone = '-05:00'; INSERT INTO sales (id, at) VALUES (4, '2024-11-03 01:30:00')
-CREATE TABLE late (id INT PRIMARY KEY, seen DATETIME, content LONGBLOB); INSERT INTO late VALUES (1, '2024-07-01 00:30:00', '')
+CREATE TABLE late (id INT PRIMARY KEY, seen DATETIME, content LONGBLOB); INSERT INTO late VALUES (1, '2024-07-01 00:30:00', ''), (2, NULL, '')
 CREATE EVENT nightly ON SCHEDULE EVERY 1 DAY STARTS '2035-02-01 03:00:00' ENDS '2035-07-01 03:00:00' DO DELETE FROM late
 SET sql_mode = ANSI; CREATE EVENT "on" ON SCHEDULE EVERY '1:30' HOUR_MINUTE STARTS '2035-07-01 03:00:00' DO DELETE FROM "late"
 CREATE EVENT once ON SCHEDULE AT '2035-07-01 03:00:00' DO DELETE FROM late
