@@ -35,7 +35,7 @@ func Warnings(s Source, c Cluster) []string {
 			"unlike the source, the cluster requires TLS; if a client cannot use it, set spec.tls.required to false")
 	}
 	f.addFor(zonedNames(s), "generated columns depend on the session's time zone, and MySQL computes them again (%s); they may differ "+
-		"if a client writes with another time_zone than the default")
+		"on the primary or on a replica if any client writes with another time_zone than the default")
 	f.addIf(missingZone(s, c) != "", "the cluster has another default time zone; until that is corrected, add no generated column "+
 		"that uses a TIMESTAMP, because replicas and restores may compute other values")
 	return slices.Concat(f, settingWarnings(s, c), s.XA.warnings(), accountWarnings(s))

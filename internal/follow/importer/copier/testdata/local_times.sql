@@ -2,6 +2,7 @@
 INSERT INTO sales (id, at) VALUES (11, '2024-02-29 23:30:00'), (12, '2024-07-01 00:30:00')
 ALTER TABLE late ADD created DATETIME NOT NULL DEFAULT CURRENT_TIMESTAMP
 ALTER TABLE late MODIFY seen TIMESTAMP NULL; ALTER TABLE late ADD due TIMESTAMP NULL DEFAULT '2024-07-01 23:30:00'
+ALTER TABLE late MODIFY due DATETIME
 -- The first statement does not use the time zone, so the binlog states none.
 BEGIN; INSERT INTO marks VALUES ('first'); INSERT INTO sales (id, at) VALUES (13, '2024-07-01 23:30:00'); UPDATE late SET content = REPEAT('abc', 900000) WHERE id = 2; COMMIT
 UPDATE sales SET at = '2024-12-31 23:59:59' WHERE id = 1; DELETE FROM sales WHERE id = 2; OPTIMIZE TABLE sales
