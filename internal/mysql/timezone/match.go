@@ -14,7 +14,7 @@ import (
 // System is the name of a server's own zone, which in the cluster is UTC.
 const System = "SYSTEM"
 
-var cachedZones = sync.OnceValues(zones)
+var cachedZones = sync.OnceValues(zones) //nolint:gochecknoglobals // derived from constant data
 
 // Sample is a zone's offset from UTC at a Unix time, in seconds.
 type Sample struct {
