@@ -54,7 +54,7 @@ func TestStoredEventLoadsWithHighNotPrecedence(t *testing.T) {
 func TestCommentLosesItsEscapesOnlyInTheHeader(t *testing.T) {
 	for statement, want := range map[string]string{
 		"CREATE FUNCTION `f`(comment INT\n) RETURNS int\n    COMMENT 'a%s'\nRETURN '\\\\'": `\`,
-		"CREATE EVENT `e` ON SCHEDULE EVERY 1 DAY ENABLE COMMENT 'a%s' DO SET @a = 1":            `\`,
+		"CREATE EVENT `e` ON SCHEDULE EVERY 1 DAY ENABLE COMMENT 'a%s' DO SET @a = 1":      `\`,
 		"CREATE PROCEDURE `p`()\nALTER TABLE t\n    COMMENT 'a%s'":                         `\\`,
 	} {
 		if got := WithExactComment(fmt.Sprintf(statement, `\\`), "NO_BACKSLASH_ESCAPES"); got != fmt.Sprintf(statement, want) {

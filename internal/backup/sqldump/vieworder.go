@@ -3,6 +3,8 @@
 package sqldump
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
@@ -23,7 +25,8 @@ type finalViews struct {
 type finalView struct {
 	database string
 	text     strings.Builder
-	written  bool
+	// used is true if another view selects from this one.
+	visited, used bool
 }
 
 // comment takes the text between two statements. Only a heading after an empty line counts, because mysqldump continues
@@ -47,23 +50,43 @@ func (v *finalViews) statement(text string) {
 	}
 }
 
-// release writes each view after those that it uses.
+var viewDefiner = regexp.MustCompile("\n/\\*!50013 DEFINER=(?:`[^`]*`)+@(?:`[^`]*`)+ ")
+
+// release first creates the views that others use, with the loading account as their definer. It then creates each
+// view before those that it uses, because the server cannot open a view whose definer has not been loaded yet.
 func (v *finalViews) release(write func(string)) {
+	ordered := v.usedFirst()
+	for _, view := range ordered {
+		text := view.text.String()
+		if at := viewDefiner.FindStringIndex(text); view.used && at != nil {
+			write("USE " + identifier.Quote(view.database) + ";\n" + text[:at[0]] + "\n/*!50013 " + text[at[1]:] + "\n\n")
+		}
+	}
+	for _, view := range slices.Backward(ordered) {
+		write("USE " + identifier.Quote(view.database) + ";\n" + view.text.String() + "\n\n")
+	}
+	v.list = nil
+}
+
+func (v *finalViews) usedFirst() (ordered []*finalView) {
 	var visit func(*finalView)
 	visit = func(view *finalView) {
-		if view == nil || view.written {
+		if view.visited {
 			return
 		}
-		view.written = true
+		view.visited = true
 		for _, name := range usedTables(view.text.String(), view.database) {
-			visit(v.byName[name])
+			if other := v.byName[name]; other != nil {
+				other.used = true
+				visit(other)
+			}
 		}
-		write("USE " + identifier.Quote(view.database) + ";\n" + view.text.String() + "\n\n")
+		ordered = append(ordered, view)
 	}
 	for _, view := range v.list {
 		visit(view)
 	}
-	v.list = nil
+	return ordered
 }
 
 // usedTables returns the qualified names that stand where a table can.
