@@ -76,5 +76,6 @@ nav:
   - development/scenarios.md
   - development/dev-cluster.md
   - development/heavy-tests.md
+  - development/copy-tests.md
   - development/releasing.md
   - adr/README.md

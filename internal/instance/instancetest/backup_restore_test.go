@@ -36,6 +36,7 @@ type tasks struct {
 	w    *world
 	s3   s3.Server
 	base task.Task
+	log  logr.Logger
 }
 
 func (w *world) tasks() tasks {
@@ -60,7 +61,7 @@ func (w *world) file(content string) string {
 }
 
 func (k tasks) runner(t task.Task) engine.Runner {
-	return engine.Runner{Task: t, Programs: tempserver.Programs{Dir: k.w.bin}, Report: &task.Reporter{}, Log: logr.Discard()}
+	return engine.Runner{Task: t, Programs: tempserver.Programs{Dir: k.w.bin}, Report: &task.Reporter{}, Log: k.log}
 }
 
 func (k tasks) run(t task.Task) task.Status {

@@ -52,6 +52,8 @@ type world struct {
 	secrets   map[string]string
 	// feed is the address of the feed while the cluster follows.
 	feed string
+	// siteGroup is set if the cluster is a site.
+	siteGroup string
 }
 
 // node is one instance. Its directories outlive its process, as a PVC outlives its pod.
@@ -70,6 +72,12 @@ type node struct {
 func newWorld(t *testing.T, n int) *world {
 	t.Helper()
 	t.Parallel()
+	return newSerialWorld(t, n)
+}
+
+// newSerialWorld is newWorld for a test that needs several clusters, or must not run beside its siblings.
+func newSerialWorld(t *testing.T, n int) *world {
+	t.Helper()
 	// Not t.TempDir: the path of a socket may have at most 107 characters.
 	dir, err := os.MkdirTemp("", "kin") //nolint:usetesting // see above
 	if err != nil {

@@ -29,7 +29,9 @@ type ha struct {
 }
 
 func (w *world) header() *wire.Order {
-	return &wire.Order{ClusterUid: w.ha.uid, Epoch: w.ha.epoch, Revision: w.ha.revision, Primary: w.ha.primary, Following: w.feed != ""}
+	return &wire.Order{
+		ClusterUid: w.ha.uid, Epoch: w.ha.epoch, Revision: w.ha.revision, Primary: w.ha.primary, Following: w.feed != "", SiteGroup: w.siteGroup,
+	}
 }
 
 // cas simulates a compare-and-swap of the status.

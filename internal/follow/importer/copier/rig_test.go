@@ -52,6 +52,7 @@ type rig struct {
 	ca     pki.CA
 	task   task.Task
 	job    *job
+	jobLog logr.Logger
 	// ended is closed once the Job has returned failure.
 	ended   chan struct{}
 	failure error
@@ -122,7 +123,7 @@ var deadline = 3 * time.Minute
 func (r *rig) start(t *testing.T, kind task.Kind) {
 	t.Helper()
 	r.task.Kind, r.task.WorkDir = kind, t.TempDir()
-	j := &job{Runner: Runner{Task: r.task, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{}, Log: logr.Discard()}}
+	j := &job{Runner: Runner{Task: r.task, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{}, Log: r.jobLog}}
 	ended := make(chan struct{})
 	r.job, r.ended = j, ended
 	go func() {
