@@ -59,7 +59,7 @@ func (a *Agent) newVerifier(s *stream) *verifier {
 	v.repairer = &repair.Repairer{
 		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Zones: s.zones, Convert: s.convertProgram,
 		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Accepted: a.Task.Import.AcceptDifferences},
-		Obstacle: v.obstacle, Progress: &v.progress, Warn: v.warn,
+		Obstacle: v.obstacle, Progress: &v.progress, Warn: v.warn, Advanced: func() { v.problem.Store(nil) },
 	}
 	return v
 }

@@ -45,6 +45,8 @@ type Repairer struct {
 	// Obstacle returns why no rows may be copied now, or nil.
 	Obstacle func() error
 	Progress *task.Reporter
+	// Advanced is called after each batch of rows. The failure of an earlier attempt is outdated then.
+	Advanced func()
 
 	// becomes maps the text of an object on the source to the one that it has had after it was created in the cluster.
 	becomes map[string]string

@@ -85,7 +85,8 @@ func (m *moment) copy(ctx context.Context, from *sql.Conn, name, into tables.Nam
 	}
 	copier := tables.Copier{
 		Target:   tables.Target{DB: m.Primary(), Relay: m.insert, Zone: m.Zones.Default},
-		Throttle: func(context.Context) {}, Progress: m.Progress.Add, Limits: &tables.Limits{},
+		Throttle: func(context.Context) {}, Limits: &tables.Limits{},
+		Progress: func(bytes int64) { m.Progress.Add(bytes); m.Advanced() },
 	}
 	err = copier.CopyPart(ctx, tables.Part{From: from, Table: original.Table, Writers: writers, Into: into})
 	if err := errors.Join(err, m.review(copier.Limits.List())); err != nil {
