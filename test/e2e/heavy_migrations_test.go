@@ -47,7 +47,6 @@ func TestHeavyImportCutsOver(t *testing.T) {
 		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1",
 	}})
 	m := newImport(t, source, "heavy", env.Version)
-	m.c.Spec.Replicas = new(int32(2))
 	g := startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
 		"-without", "ddl", "-think", "500ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
