@@ -1152,8 +1152,8 @@ spec:
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready, and possibly DatabaseMissing
-          or InitialSQLApplied.
+      - description: conditions holds the condition Ready, and possibly DatabaseMissing,
+          DatabaseShared or InitialSQLApplied.
         displayName: Conditions
         path: conditions
         x-descriptors:
@@ -1264,6 +1264,11 @@ spec:
           or the latest point of the storage path.
         displayName: Target
         path: target
+      - description: |-
+          shareWith names the tenants' namespaces that may gain access to the restored data. The restore fails if any other
+          tenant could read a copy but not its original.
+        displayName: Share with namespaces
+        path: shareWith
       statusDescriptors:
       - description: phase is Pending, Running, Completed or Failed.
         displayName: Phase
@@ -1366,8 +1371,8 @@ spec:
         path: name
         x-descriptors:
         - urn:alm:descriptor:text
-      - description: conditions holds the condition Ready, and possibly DatabaseMissing
-          or InitialSQLApplied.
+      - description: conditions holds the condition Ready, and possibly DatabaseMissing,
+          DatabaseShared or InitialSQLApplied.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -257,8 +257,8 @@ spec:
                 format: int64
                 type: integer
               conditions:
-                description: conditions holds the condition Ready, and possibly DatabaseMissing
-                  or InitialSQLApplied.
+                description: conditions holds the condition Ready, and possibly DatabaseMissing,
+                  DatabaseShared or InitialSQLApplied.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.

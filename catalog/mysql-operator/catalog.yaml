@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5a6a51af7513a4841b8d621bb4eca7bf17f78937461ecc4d961418039e96f4de
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:c0bd3d3f5748a155dacf073272b6e7bf709dfb9ec5cd5600fce63bcb00117063
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -4724,8 +4724,8 @@ properties:
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready, and possibly DatabaseMissing
-            or InitialSQLApplied.
+        - description: conditions holds the condition Ready, and possibly DatabaseMissing,
+            DatabaseShared or InitialSQLApplied.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -4836,6 +4836,11 @@ properties:
             or the latest point of the storage path.
           displayName: Target
           path: target
+        - description: |-
+            shareWith names the tenants' namespaces that may gain access to the restored data. The restore fails if any other
+            tenant could read a copy but not its original.
+          displayName: Share with namespaces
+          path: shareWith
         statusDescriptors:
         - description: phase is Pending, Running, Completed or Failed.
           displayName: Phase
@@ -4938,8 +4943,8 @@ properties:
           path: name
           x-descriptors:
           - urn:alm:descriptor:text
-        - description: conditions holds the condition Ready, and possibly DatabaseMissing
-            or InitialSQLApplied.
+        - description: conditions holds the condition Ready, and possibly DatabaseMissing,
+            DatabaseShared or InitialSQLApplied.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -5102,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:5a6a51af7513a4841b8d621bb4eca7bf17f78937461ecc4d961418039e96f4de
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:c0bd3d3f5748a155dacf073272b6e7bf709dfb9ec5cd5600fce63bcb00117063
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -867,6 +867,18 @@ spec:
                   import moves a running MySQL server into this cluster. It requires bootstrap.recovery.import. Remove it when the
                   old server is retired.
                 properties:
+                  acceptDifferences:
+                    description: |-
+                      acceptDifferences names the objects that are imported although the check has found that their copy will differ.
+                      Each such blocker gives the name, such as shop.orders.note. shop.orders.* and shop.* cover a table's columns and a
+                      database's objects.
+                    items:
+                      maxLength: 200
+                      minLength: 1
+                      type: string
+                    maxItems: 128
+                    type: array
+                    x-kubernetes-list-type: set
                   method:
                     description: method is how the data is copied. Auto (the default)
                       clones the source if it can, and otherwise copies rows.
@@ -3260,7 +3272,8 @@ spec:
                   force:
                     description: |-
                       force promotes primary.site without the other site. Transactions that have not arrived are lost, and both sites
-                      accept writes unless the other one is down or fenced. It has no effect if the MySQLCluster is created with it.
+                      accept writes unless the other one is down, is fenced or has the same primary and force, which make it read-only.
+                      It promotes no MySQLCluster that is created with it.
                     properties:
                       beforeGTID:
                         description: beforeGTID makes the standby stop before this
@@ -4751,8 +4764,9 @@ spec:
                         type: integer
                     type: object
                   lagSeconds:
-                    description: lagSeconds is how far the cluster is behind the source.
-                      It is absent if that is unknown, and after the cutover.
+                    description: |-
+                      lagSeconds is how far the cluster is behind the source. While that is unknown, it is absent for a minute, and then
+                      a lower bound. It is absent after the cutover.
                     format: int64
                     type: integer
                   method:
@@ -4817,8 +4831,8 @@ spec:
                         format: int32
                         type: integer
                       completionTime:
-                        description: completionTime is when every table had been found
-                          equal.
+                        description: completionTime is when every table, view and
+                          stored program had been found equal. DDL removes it.
                         format: date-time
                         type: string
                       lastTable:
@@ -4828,18 +4842,64 @@ spec:
                         type: string
                       mismatches:
                         description: |-
-                          mismatches are the tables that differ. They are compared again from time to time. The comparison of further tables
-                          waits while there are 20.
+                          mismatches are the tables, views and stored programs that differ. The comparison of further tables waits while
+                          there are 20.
                         items:
-                          description: ImportMismatch is a table that differs between
+                          description: ImportMismatch is an object that differs between
                             a cluster and its source.
                           properties:
                             message:
                               description: message says what differs.
                               maxLength: 1024
                               type: string
+                            repairing:
+                              description: repairing is true while the operator copies
+                                the table again. Otherwise the message says what prevents
+                                that.
+                              type: boolean
                             table:
-                              description: table is the quoted name.
+                              description: table is the quoted name. That of another
+                                object than a table begins with its kind.
+                              maxLength: 1024
+                              type: string
+                          type: object
+                        maxItems: 20
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      pending:
+                        description: pending are the tables that must be compared
+                          again, for example after DDL. With more than 256, all tables
+                          are.
+                        items:
+                          maxLength: 1024
+                          type: string
+                        maxItems: 256
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      position:
+                        description: position is the place in the source's binlogs,
+                          as FILE:OFFSET, up to which DDL has been taken into account.
+                        maxLength: 640
+                        type: string
+                      repairs:
+                        description: repairs are the last 20 objects that differed,
+                          and were copied again.
+                        items:
+                          description: ImportMismatch is an object that differs between
+                            a cluster and its source.
+                          properties:
+                            message:
+                              description: message says what differs.
+                              maxLength: 1024
+                              type: string
+                            repairing:
+                              description: repairing is true while the operator copies
+                                the table again. Otherwise the message says what prevents
+                                that.
+                              type: boolean
+                            table:
+                              description: table is the quoted name. That of another
+                                object than a table begins with its kind.
                               maxLength: 1024
                               type: string
                           type: object
@@ -5593,8 +5653,9 @@ spec:
                     format: int64
                     type: integer
                   lagSeconds:
-                    description: lagSeconds is the age of the oldest transaction that
-                      the standby lacks. It is absent if that is unknown.
+                    description: |-
+                      lagSeconds is the age of the oldest transaction that the standby lacks. While that is unknown, it is
+                      absent for a minute, and then a lower bound.
                     format: int64
                     type: integer
                   localGTIDSet:
@@ -5665,6 +5726,12 @@ spec:
                       other data, only a forced promotion opens either site.
                     maxLength: 64
                     type: string
+                  suspendedBy:
+                    description: |-
+                      suspendedBy is Force or Waking while this site holds the term but is read-only, because its spec suggests that
+                      the other site has been promoted.
+                    maxLength: 32
+                    type: string
                   ticket:
                     description: ticket is what the other site must repeat to confirm
                       a term. It keeps an old confirmation from opening this site.
@@ -5680,6 +5747,16 @@ spec:
                       follows.
                     maxLength: 16
                     type: string
+                  unfinished:
+                    description: |-
+                      unfinished names the other site's unverified automatic indexes and, after a forced promotion, the staging
+                      databases of its table restores. The primary site lists them until they are gone.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 32
+                    type: array
+                    x-kubernetes-list-type: atomic
                 type: object
             type: object
         required:

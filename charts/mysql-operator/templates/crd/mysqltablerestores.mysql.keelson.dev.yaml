@@ -136,6 +136,17 @@ spec:
                 minItems: 1
                 type: array
                 x-kubernetes-list-type: atomic
+              shareWith:
+                description: |-
+                  shareWith names the tenants' namespaces that may gain access to the restored data. The restore fails if any other
+                  tenant could read a copy but not its original.
+                items:
+                  maxLength: 63
+                  minLength: 1
+                  type: string
+                maxItems: 100
+                type: array
+                x-kubernetes-list-type: atomic
               target:
                 description: target is the point to restore. The default is the end
                   of backupRef, or the latest point of the storage path.
