@@ -85,8 +85,11 @@ func (g *generator) create() {
 		g.setSession()
 	}
 	for _, step := range g.selected([]step{
-		{ForeignKeys, g.createFamily}, {LocalDates, g.createLocalDates}, {Programs, g.createPrograms},
-		{Renumber, g.createUnnumbered}, {Admin, g.createAccount},
+		{ForeignKeys, g.createFamily},
+		{LocalDates, g.createLocalDates},
+		{Programs, g.createPrograms},
+		{Renumber, g.createUnnumbered},
+		{Admin, g.createAccount},
 	}) {
 		step()
 	}
