@@ -14,7 +14,8 @@ const misprinted = `SET NAMES utf8mb4, time_zone = '+09:00'; USE app;
 	CREATE TABLE odd (e ENUM('👍', '👎'), f FLOAT DEFAULT 1234567.875, j JSON, at TIMESTAMP NULL, day DATE AS (DATE(at)) STORED,
 		g TEXT AS (CONCAT(e, '📁'''))) COLLATE utf8mb4_bin;
 	INSERT INTO odd (e, j, at) VALUES ('👍', JSON_ARRAY(1.50, NOW()), '2024-03-01 02:00:00');
-	CREATE TABLE audit SELECT f, j FROM odd; CREATE USER author; GRANT SELECT ON app.* TO author;
+	CREATE TABLE audit SELECT f, j FROM odd; CREATE USER author; GRANT ALL ON app.* TO author;
+	CREATE DEFINER = author FUNCTION unit() RETURNS INT DETERMINISTIC RETURN 1; CREATE VIEW calls AS SELECT unit() AS n;
 	CREATE DEFINER = author VIEW b AS SELECT f FROM audit; CREATE VIEW a AS SELECT f FROM b WHERE f > 0 WITH CHECK OPTION;
 	SET sql_mode = 'HIGH_NOT_PRECEDENCE,NO_BACKSLASH_ESCAPES'; CREATE EVENT once ON SCHEDULE AT '2037-01-01' DISABLE COMMENT 'a\' DO SET @a = '\';
 	SET sql_mode = DEFAULT; CREATE TABLE t (id INT PRIMARY KEY); CREATE TABLE ledger (v INT); INSERT INTO ledger VALUES (1), (2);`
@@ -52,7 +53,8 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 		w.script("db-0", "XA COMMIT 'b', x'ff', 7; INSERT INTO app.odd (e) VALUES (2)")
 		app := w.connect("db-0")
 		app.expectRows("2,3,4")
-		app.expect("SELECT COUNT(*) FROM a", "0")
+		app.expect("SELECT COUNT(*) FROM a, calls", "0")
+		w.admin("db-0").expect("SELECT CONCAT(Select_priv, Execute_priv, account_locked) FROM mysql.user WHERE User = 'author'", "NNN")
 		app.expect("SELECT EVENT_COMMENT FROM information_schema.EVENTS", `a\`)
 		app.expect("SELECT GROUP_CONCAT(CONCAT_WS(' ', g, f * 1e0, j -> '$[0]', JSON_TYPE(j -> '$[1]'), day) ORDER BY e) FROM odd",
 			"👍📁' 1234567.875 1.50 DATETIME 2024-03-01,👎📁' 1234567.875")
