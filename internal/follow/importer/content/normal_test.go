@@ -3,7 +3,7 @@
 package content
 
 import (
-	"slices"
+	"strings"
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
@@ -27,9 +27,20 @@ func TestDefinitionsDifferOnlyInWhatMatters(t *testing.T) {
 		{"  `a` text COMMENT 'int(1)'", "  `a` text COMMENT 'int(2)'", false},
 		{"  KEY `a` (`a`)", "  KEY `a` (`a`) /*!80000 INVISIBLE */", false},
 	} {
-		hidden := []tables.Limit{{Column: "hidden"}}
-		if a, b := normalTable(c.a, hidden), normalTable(c.b, hidden); slices.Equal(a, b) != c.equal {
-			t.Errorf("%+v gives %q and %q", c, a, b)
+		if got := SameDefinition(describe(t, c.a), describe(t, c.b)); got != c.equal {
+			t.Errorf("%+v gives %t", c, got)
 		}
 	}
+}
+
+func describe(t *testing.T, text string) tables.Table {
+	t.Helper()
+	if strings.HasPrefix(text, " ") {
+		text = ",\n" + text + "\n) ENGINE=InnoDB"
+	}
+	definition, err := tables.ParseDefinition("CREATE TABLE `t` (\n  `id` int"+text, "d")
+	if err != nil {
+		t.Fatal(err)
+	}
+	return tables.Table{Name: tables.Name{Database: "d", Table: "t"}, Definition: definition, Limits: []tables.Limit{{Column: "hidden"}}}
 }

@@ -59,7 +59,7 @@ func (t Table) Difference(copied Table) string {
 // they print some expressions differently.
 func SameDefinition(a, b tables.Table) bool {
 	hidden := slices.Concat(a.Limits, b.Limits)
-	return slices.Equal(normalTable(CreateAs(a, tables.Name{}), hidden), normalTable(CreateAs(b, tables.Name{}), hidden))
+	return slices.Equal(normalTable(CreateAs(a, a.Name), hidden), normalTable(CreateAs(b, a.Name), hidden))
 }
 
 // SameForeignKeys compares the foreign keys of two tables.
