@@ -37,7 +37,7 @@ type BackupMethod string
 const (
 	// BackupPhysical stores a copy of the data directory, taken with the clone plugin.
 	BackupPhysical BackupMethod = "Physical"
-	// BackupLogical stores the output of mysqldump.
+	// BackupLogical stores SQL that the mysql client can load.
 	BackupLogical BackupMethod = "Logical"
 	// BackupVolumeSnapshot keeps a CSI snapshot of an instance's volume, and stores only its manifest and a few binlogs.
 	BackupVolumeSnapshot BackupMethod = "VolumeSnapshot"

@@ -32,6 +32,7 @@ func (e *env) rowsStayWithOwner(t *testing.T) {
 	const forget, refusal = "DROP TABLE IF EXISTS mysql.keelson_owners;", "namespace red"
 	reset := func() { e.query(t, e.target, forget+"DROP DATABASE IF EXISTS other") }
 	defer reset()
+	e.query(t, e.target, "REVOKE IF EXISTS ALL ON other.* FROM clerk") // it would keep a tenant from taking the name
 	defer e.query(t, e.source, forget+"DROP DATABASE crm; DROP DATABASE reds")
 	declare(t, e.source, admin.KindDatabase, "reds")
 	e.query(t, e.source, `CREATE DATABASE crm; CREATE TABLE crm.t (id INT PRIMARY KEY) SELECT 1 AS id;

@@ -102,7 +102,12 @@ func (f *archiveFixture) startArchiver(t *testing.T) {
 func (f *archiveFixture) addNote() { f.connect(f.ha.primary).exec("INSERT INTO notes VALUES ()") }
 
 func (f *archiveFixture) committed() gtid.Set {
-	return set(f.admin(f.ha.primary).query("SELECT @@GLOBAL.gtid_executed"))
+	var executed string
+	db := f.admin(f.ha.primary).db
+	f.eventually("the primary answers", func() bool { // a primary that closes ends the logins in progress
+		return db.QueryRowContext(f.t.Context(), "SELECT @@GLOBAL.gtid_executed").Scan(&executed) == nil
+	})
+	return set(executed)
 }
 
 // recordBackup stores the manifest of a backup without data, which is all that the recoverable range depends on.
