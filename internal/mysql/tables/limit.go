@@ -84,9 +84,9 @@ func (t Table) limit(c column, cause Cause) Limit { return Limit{t.Name, unquote
 
 // GeneratedLimits names the columns that a difference in Checksum.Generated may be in.
 func (t Table) GeneratedLimits() (limits []Limit) {
-	const computedAgain Cause = "stored generated values of the table differ, because MySQL computes them again, and its version " +
+	const computedAgain Cause = "generated values of the table differ, because MySQL computes them again, and its version " +
 		"or the time zone changes the result"
-	for _, c := range t.columns {
+	for _, c := range t.withQuotients().columns {
 		if c.generated {
 			limits = append(limits, t.limit(c, computedAgain))
 		}

@@ -46,12 +46,24 @@ func (c Copier) CopyPart(ctx context.Context, part Part) error {
 
 // SumLive returns a checksum that does not depend on the version of the server.
 func (c Copier) SumLive(ctx context.Context, from Querier, t Table) (Checksum, error) {
-	format, err := newRowFormat(ctx, from, t)
+	format, err := newRowFormat(ctx, from, t.withQuotients())
 	if err != nil {
 		return Checksum{}, err
 	}
 	format.useDigests()
 	return c.sum(ctx, from, format)
+}
+
+// withQuotients treats virtual columns that divide as stored ones, because versions round a quotient differently. The
+// others are not read: MySQL does not validate the rows for a new one, so reading it may fail.
+func (t Table) withQuotients() Table {
+	t.columns = slices.Clone(t.columns)
+	for i, c := range t.columns {
+		if c.virtual && c.text != nil && slices.Contains(c.text.expression, "/") {
+			t.columns[i].generated, t.columns[i].virtual = true, false
+		}
+	}
+	return t
 }
 
 // useDigests has the server replace each large string with its length and its hash. The pod that compares two servers

@@ -38,7 +38,7 @@ func ReadTable(ctx context.Context, db tables.Querier, name tables.Name, progres
 }
 
 // GeneratedDiffer is the one result of Difference that the user can accept.
-const GeneratedDiffer = "the values of a stored generated column differ"
+const GeneratedDiffer = "the values of a generated column differ"
 
 // Difference returns what certainly differs in a copy, or "". See also SameDefinition.
 func (t Table) Difference(copied Table) string {

@@ -145,6 +145,9 @@ func (g *generatedImport) catchUp(t *testing.T) {
 
 func (g *generatedImport) cutOver(t *testing.T) {
 	t.Helper()
+	g.request.WantsCutover = true
+	g.awaitVerified(t)
+	g.copied.Reports = append(g.copied.Reports, g.proceed(t, func(control.Report) bool { return true }).Warnings...)
 	report := g.step(t, mysqlv1.ImportFencing)
 	if !report.Done {
 		g.batch.Fail(t, "the cutover fails: "+report.Problem)
