@@ -80,7 +80,7 @@ type MySQLBackupScheduleSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Cluster",order=5
 	MySQLClusterRef *ClusterReference `json:"mysqlClusterRef,omitzero"`
 
-	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
+	// method for a cluster. The default is the cluster's. An external server always gets a logical backup.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Method",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:select:Physical","urn:alm:descriptor:com.tectonic.ui:select:Logical","urn:alm:descriptor:com.tectonic.ui:select:VolumeSnapshot"}
 	Method BackupMethod `json:"method,omitempty"`

@@ -417,7 +417,7 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
       - description: method for a cluster. The default is the cluster's. An external
-          server is always dumped with mysqldump.
+          server always gets a logical backup.
         displayName: Method
         path: method
         x-descriptors:

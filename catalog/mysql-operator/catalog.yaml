@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:c0bd3d3f5748a155dacf073272b6e7bf709dfb9ec5cd5600fce63bcb00117063
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8c79daacdc6ab2bf5fd92e39f76e8e3a8d9aae496095a125892a88a80e8aeabb
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -3989,7 +3989,7 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
         - description: method for a cluster. The default is the cluster's. An external
-            server is always dumped with mysqldump.
+            server always gets a logical backup.
           displayName: Method
           path: method
           x-descriptors:
@@ -5107,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:c0bd3d3f5748a155dacf073272b6e7bf709dfb9ec5cd5600fce63bcb00117063
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8c79daacdc6ab2bf5fd92e39f76e8e3a8d9aae496095a125892a88a80e8aeabb
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

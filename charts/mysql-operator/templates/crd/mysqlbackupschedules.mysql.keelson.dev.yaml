@@ -121,7 +121,7 @@ spec:
                 type: string
               method:
                 description: method for a cluster. The default is the cluster's. An
-                  external server is always dumped with mysqldump.
+                  external server always gets a logical backup.
                 enum:
                 - Physical
                 - Logical

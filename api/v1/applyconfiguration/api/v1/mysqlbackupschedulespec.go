@@ -24,7 +24,7 @@ type MySQLBackupScheduleSpecApplyConfiguration struct {
 	Retention *int32 `json:"retention,omitempty"`
 	// mysqlClusterRef names the cluster to back up. It is immutable.
 	MySQLClusterRef *ClusterReferenceApplyConfiguration `json:"mysqlClusterRef,omitempty"`
-	// method for a cluster. The default is the cluster's. An external server is always dumped with mysqldump.
+	// method for a cluster. The default is the cluster's. An external server always gets a logical backup.
 	Method *apiv1.BackupMethod `json:"method,omitempty"`
 	// volumeSnapshotClassName is the class for the method VolumeSnapshot. The default is the cluster's.
 	VolumeSnapshotClassName *string `json:"volumeSnapshotClassName,omitempty"`
