@@ -146,7 +146,7 @@ func (t *transition) learn() {
 		t.standDown()
 	case conflict(self, *peer):
 		t.standDown()
-	case !t.agreed() || peer.Role != mysqlv1.SiteStandby:
+	case !t.agreed() || peer.Role != mysqlv1.SiteStandby, sourceUnknown(self, *peer):
 	case self.Role == mysqlv1.SitePrimary && self.Wanted.Site == self.Name, t.bothWait():
 		t.status.Primary = self.Wanted
 	}

@@ -163,6 +163,28 @@ func TestPrimarySiteThatIsRecreatedFromTheStandbyStaysClosed(t *testing.T) {
 	w.settle().east.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonStandbySite, "")
 }
 
+func TestRecreatedStandbyAndItsCopyStayClosed(t *testing.T) {
+	w := newWorld().settle()
+	w.write(w.east)
+	for _, n := range []*node{w.east, w.west} {
+		w.create(n, n.c.Spec.Sites)
+		n.c.Spec.Bootstrap, n.sent, n.received = &mysqlv1.BootstrapSpec{Recovery: &mysqlv1.RecoverySpec{Standby: true}}, nil, nil
+	}
+	w.east.c.Status.HA.ClusterUID, w.east.c.Status.Origin, w.east.executed = "copied", &mysqlv1.OriginStatus{}, w.west.executed
+	w.settle().east.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonSiteUnconfirmed, "without its data")
+	w.commit(term("west", 2))
+	w.settle().west.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonSiteUnconfirmed, "without its data")
+	w.west.force(3, "")
+	w.commit(term("west", 3))
+	w.bug = func(_ *node, f *Facts) { f.Report.Drained = false }
+	w.settle().west.expect(t, mysqlv1.SiteForcing, mysqlv1.ReasonSwitchingSites, "applying")
+	if got := (Source{Self: w.state(w.west), Peer: w.state(w.east), PeerName: "east", Found: "old"}).Timeline(); got != "old" {
+		t.Errorf("the promotion reads the timeline %q, want the one that it has found", got)
+	}
+	w.bug = func(_ *node, f *Facts) { f.Report.Drained = true }
+	w.settle().east.expect(t, mysqlv1.SiteStandby, mysqlv1.ReasonStandbySite, "")
+}
+
 func TestSwitchoverWaitsForAnObstacleOfTheAgent(t *testing.T) {
 	w := newWorld().settle()
 	w.bug = func(_ *node, f *Facts) { f.Report.Obstacle = "the link works in one direction" }

@@ -110,11 +110,11 @@ func (t *transition) describeTerm() finding {
 	case conflict(self, peer):
 		return finding{mysqlv1.ReasonSiteUnconfirmed, fmt.Sprintf("term %d names both sites, so neither accepts writes; "+
 			"name one with a higher term at both, and force it if both were written to", self.Primary.Term)}
-	case self.Primary.Term == 0:
-		return finding{mysqlv1.ReasonSiteUnconfirmed, "the sites have not agreed on a term; set the same spec.sites.primary at both"}
 	case peer.Timeline != "" && sourceLost(self, peer):
 		return finding{mysqlv1.ReasonSiteUnconfirmed, "the primary site was recreated without its data, so its last writes may be lost; " +
 			"force a higher term at the standby, which first applies the old archive if there is one"}
+	case self.Primary.Term == 0:
+		return finding{mysqlv1.ReasonSiteUnconfirmed, "the sites have not agreed on a term; set the same spec.sites.primary at both"}
 	case self.Leads() && peer.Leads():
 		return finding{mysqlv1.ReasonSwitchingSites, "site " + peer.Name + " has not closed for the new term; fence it if this persists"}
 	case peer.Role == mysqlv1.SiteClosing:

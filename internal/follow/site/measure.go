@@ -44,6 +44,9 @@ func (t *transition) recordPeerData() {
 	if peer.Leads() && peer.Primary == s.Primary {
 		s.SourceTimeline = cmp.Or(peer.Timeline, s.SourceTimeline)
 	}
+	if self := t.self(); sourceUnknown(self, *peer) && !self.Copied {
+		s.SourceTimeline = unknownTimeline
+	}
 	switch text := value(peer.Executed).String(); {
 	case t.self().LostSource(*peer):
 	case peer.Executed != nil && len(text) <= maxSet:

@@ -66,6 +66,13 @@ func (s State) CatchesUp() bool {
 // sourceLost reports whether acknowledged writes may be at neither site.
 func sourceLost(a, b State) bool { return a.LostSource(b) || b.LostSource(a) }
 
+// sourceUnknown reports whether two new objects want to open a former standby, or a new copy of it. The primary site
+// may have lost its volumes, and no status remembers that.
+func sourceUnknown(a, b State) bool {
+	wanted := func(s State) bool { return s.Joined && s.Wanted.Site == s.Name }
+	return a.Primary.Term == 0 && b.Primary.Term == 0 && (a.Copied || b.Copied) && (wanted(a) || wanted(b))
+}
+
 // confirms is invariant I11: it reports whether the other site's state lets this one accept writes.
 func confirms(peer, self State) bool {
 	if peer.Role != mysqlv1.SiteStandby || peer.Closed == nil || peer.unreadable() || self.Executed == nil || sourceLost(self, peer) {

@@ -9,6 +9,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
+// unknownTimeline is the source timeline of a recreated site whose peer has lost its data.
+const unknownTimeline = "unknown"
+
 // Source decides what a site reads of the other.
 type Source struct {
 	// Peer has the other site's last known Executed set. It is the zero value if no state has arrived.
@@ -36,7 +39,7 @@ func (s Source) Timeline() string {
 		return s.Peer.Timeline
 	case s.Self.Role != mysqlv1.SiteForcing || s.Diverged:
 		return ""
-	case !s.known() && s.Self.SourceTimeline != "":
+	case !s.known() && s.Self.SourceTimeline != "" && s.Self.SourceTimeline != unknownTimeline:
 		return s.Self.SourceTimeline
 	case CheckSeries(s.Self.Version, s.Peer.Version) != "":
 		return ""
@@ -47,7 +50,7 @@ func (s Source) Timeline() string {
 // Refusal returns why a forced promotion must not go on without the archive, or "". It takes the archive's last error.
 // A recreated standby has no figures, so it would silently lose all that its delay has withheld.
 func (s Source) Refusal(failure string) string {
-	recreated := s.Self.SourceTimeline == "" && (s.Self.PeerTicket == "" || s.Peer.Timeline == "")
+	recreated := s.Self.SourceTimeline == unknownTimeline || s.Self.SourceTimeline == "" && (s.Self.PeerTicket == "" || s.Peer.Timeline == "")
 	if s.Self.Role != mysqlv1.SiteForcing || !s.Delayed || !recreated || s.Timeline() != "" && failure == "" {
 		return ""
 	}

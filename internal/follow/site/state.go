@@ -39,6 +39,10 @@ type State struct {
 	Closed         *gtid.Set              `json:"closed"`
 	Local          gtid.Set               `json:"local"`
 	SuspendedBy    mysqlv1.SiteSuspension `json:"suspendedBy,omitempty"`
+	// Joined is true if the site's spec takes its first data from the other site. Copied is true if this object has
+	// done that, or is about to, instead of adopting its volumes.
+	Joined bool `json:"joined,omitempty"`
+	Copied bool `json:"copied,omitempty"`
 	// Unverified names the automatic indexes that may exist without having been verified.
 	Unverified []string `json:"unverified,omitempty"`
 	// Version is that of MySQL, or empty if it is unknown.
@@ -123,6 +127,9 @@ func StateOf(c *mysqlv1.MySQLCluster) State {
 	}
 	if ha := c.Status.HA; ha != nil && !ha.Bootstrapped && ha.Bootstrapping != "" && ha.Following {
 		state.Closed = &gtid.Set{}
+	}
+	if b := c.Spec.Bootstrap; b != nil && b.Recovery != nil && b.Recovery.Standby {
+		state.Joined, state.Copied = true, s.Timeline == "" || c.Status.Origin != nil
 	}
 	return state
 }
