@@ -58,7 +58,7 @@ e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs
 e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memory and CPU limits.
 e2e-heavy-faults: ## Kill and partition instances under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
 e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
-e2e-heavy-migrations: needs-micromamba ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
+e2e-heavy-migrations: needs-micromamba $(OLDEST_SOURCE_DIR)/installed ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
 $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
 	$(run_group)
 
@@ -79,7 +79,7 @@ e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-import e2e-router bench-router bench-autopilot: export LOAD_ROUTER = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
-e2e-import: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin
+e2e-import e2e-heavy-migrations: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin
 e2e-import: export E2E_IMPORT_DEBIAN = $(IMPORT_DEBIAN)
 
 .PHONY: needs-micromamba

@@ -12,7 +12,6 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
-	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
@@ -42,11 +41,13 @@ func TestHeavyUpgradeFrom84To97(t *testing.T) {
 // The workload moves from the source to the cluster. It runs no DDL, which would restart the copy. It has a think
 // time, because no cluster catches up with a saturated source that gets more CPU than its instances.
 func TestHeavyImportCutsOver(t *testing.T) {
+	bin57 := needsMySQL57(t)
 	// The source's buffer pool determines the size of the data, which must also exceed the cluster's.
-	source := startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version), Flags: []string{
+	source := startShop(t, legacy.Options{Bin: bin57, Flags: []string{
 		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1",
 	}})
-	m := newImport(t, source, "heavy", env.Version)
+	m := newImport(t, source, "heavy", import84)
+	withVariable("mysql_native_password", "ON")(&m.c.Spec)
 	g := startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
 		"-without", "ddl", "-think", "500ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
@@ -62,12 +63,16 @@ func TestHeavyImportCutsOver(t *testing.T) {
 			g.allow(isFailover)
 			m.repairsAcrossAFailover(t)
 			g.allow(nil)
+		})
+		m.hasEqualRows(t, "busy")
+		w.runDuring(t, func() {
 			m.setPhase(t, mysqlv1.ImportCutover)
 			m.reaches(t, mysqlv1.ReasonImportCompleted)
 		})
 	})
 	mustLocal(t, m.c.Namespace, read(t, m.c).Status.HA.Primary, "DROP EVENT shop.early; DROP EVENT shop.late") // they keep writing
 	converges(t, m.c)
+	m.hasOnlyFencedTheSource(t)
 }
 
 // The standby is cloned, catches up and takes over while the workload runs.

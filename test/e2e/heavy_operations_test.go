@@ -7,9 +7,11 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"strconv"
 	"strings"
 	"testing"
 
+	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -22,10 +24,13 @@ func TestHeavyOperations(t *testing.T) {
 	c := manifest(t, namespace(t), "heavy")
 	c.Spec.Backup = &mysqlv1.BackupSpec{}
 	ownVolumes(&c.Spec) // an index is built only on a volume with free space
+	tenant := allowTenant(t, c)
 	l := createLoaded(t, c)
 	l.underLoad(t, func(*framework.Load) {
 		l.run(t, "table restore", l.restoreTable)
-		l.run(t, "backup and restore", l.backUpAndRestore)
+		l.run(t, "backup and restore", func(t *testing.T) { t.Helper(); l.backUpAndRestore(t, mysqlv1.BackupPhysical) })
+		l.run(t, "logical backup", func(t *testing.T) { t.Helper(); l.backUpAndRestore(t, mysqlv1.BackupLogical) })
+		l.run(t, "tenant", func(t *testing.T) { t.Helper(); l.addAndWithdraw(t, tenant) })
 		l.run(t, "automatic index", l.createIndex)
 		l.run(t, "rolling update", l.rollOut)
 		l.run(t, "scale-out", l.scaleOut)
@@ -44,22 +49,32 @@ func (l loaded) restoreTable(t *testing.T) {
 	noStagingIsLeft(t, l.c)
 }
 
-func (l loaded) backUp(t *testing.T) *mysqlv1.MySQLBackup {
+func (l loaded) addAndWithdraw(t *testing.T, tenant *corev1.Namespace) {
+	t.Helper()
+	declareTenant(t, l.c, tenant.Name, "team")
+	awaitTenants(t, []*corev1.Namespace{tenant})
+	mergePatch(t, tenant, `{"metadata":{"labels":{"mysql-tenant":null}}}`)
+	onAllInstances(t, l.c, "SELECT SUM(account_locked = 'Y') FROM mysql.user JOIN mysql.db USING (User) WHERE User LIKE 'team%'",
+		strconv.Itoa(usersPerTenant))
+}
+
+func (l loaded) backUp(t *testing.T, method mysqlv1.BackupMethod) *mysqlv1.MySQLBackup {
 	t.Helper()
 	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: l.c.Namespace, GenerateName: "loaded-"}}
-	backup.Spec.MySQLClusterRef.Name = l.c.Name
+	backup.Spec.MySQLClusterRef.Name, backup.Spec.Method = l.c.Name, method
 	must(t, env.Create(t.Context(), backup))
 	finishes(t, backup, mysqlv1.OperationCompleted, "")
 	return backup
 }
 
 // backUpAndRestore restores a new backup and the binlogs after it into another cluster.
-func (l loaded) backUpAndRestore(t *testing.T) {
-	backup := l.backUp(t)
+func (l loaded) backUpAndRestore(t *testing.T, method mysqlv1.BackupMethod) {
+	t.Helper()
+	backup := l.backUp(t, method)
 	want, moment := ledgerAtAMoment(t, l.app)
 	archivePast(t, l.c, l.app, moment)
 	c := manifest(t, l.c.Namespace, "heavy")
-	c.Name, c.Spec.Replicas, c.Spec.DeletionPolicy = "restored", new(int32(1)), mysqlv1.DeletionDelete
+	c.Name, c.Spec.Replicas, c.Spec.DeletionPolicy = strings.ToLower(string(method)), new(int32(1)), mysqlv1.DeletionDelete
 	c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{Recovery: &mysqlv1.RecoverySpec{
 		BackupRef: &mysqlv1.ObjectReference{Name: backup.Name}, Target: &mysqlv1.RecoveryTarget{Time: moment},
 	}}

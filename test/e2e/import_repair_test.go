@@ -6,6 +6,7 @@ package e2e
 
 import (
 	"fmt"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -62,13 +63,11 @@ func (m *liveImport) repairsChangedRow(t *testing.T) {
 	m.hasRepaired(t, "orders", shopContent)
 }
 
-// survivesAdministration runs what the source's administrators do, in the syntax of the source's version.
+// survivesAdministration runs what the administrators of MySQL 5.7 do.
 func (m *liveImport) survivesAdministration(t *testing.T) {
 	t.Helper()
-	if strings.HasPrefix(m.source.Value(t, "SELECT @@version"), "5.") {
-		m.source.Exec(t, `GRANT SELECT ON shop.* TO report IDENTIFIED BY '`+shopPassword+`'; FLUSH HOSTS; FLUSH QUERY CACHE;
-			ALTER TABLE shop.gate ADD rank INT`)
-	}
+	m.source.Exec(t, `GRANT SELECT ON shop.* TO report IDENTIFIED BY '`+shopPassword+`'; FLUSH HOSTS; FLUSH QUERY CACHE;
+		ALTER TABLE shop.gate ADD rank INT`)
 	m.source.Exec(t, `CREATE USER visitor; SET PASSWORD FOR visitor = '`+shopPassword+`'; RENAME USER visitor TO guest; DROP USER guest;
 		FLUSH PRIVILEGES; FLUSH STATUS; FLUSH LOGS; ANALYZE TABLE shop.orders; OPTIMIZE TABLE shop.sessions;
 		CREATE TABLE shop.hits (n INT PRIMARY KEY) ENGINE = MyISAM; INSERT INTO shop.hits VALUES (1); REPAIR TABLE shop.hits`)
@@ -90,4 +89,30 @@ func (m *liveImport) repairsAcrossAFailover(t *testing.T) {
 	killMysqld(t, m.c.Namespace, before.Status.HA.Primary)
 	replaced(t, before)
 	m.hasRepaired(t, "stock", "SELECT SUM(CRC32(s_data)) FROM busy.stock")
+}
+
+// hasEqualRows compares a database that nobody writes to on every instance, without the product's comparison.
+func (m *liveImport) hasEqualRows(t *testing.T, database string) {
+	t.Helper()
+	m.catchesUp(t)
+	inDatabase := " WHERE TABLE_SCHEMA = '" + database + "'"
+	for table := range strings.SplitSeq(m.source.Value(t, "SELECT GROUP_CONCAT(TABLE_NAME) FROM information_schema.TABLES"+inDatabase), ",") {
+		columns := m.source.Value(t, "SELECT GROUP_CONCAT('CRC32(`', COLUMN_NAME, '`)') FROM information_schema.COLUMNS"+inDatabase+" AND TABLE_NAME = '"+table+"'")
+		query := fmt.Sprintf("SELECT CONCAT_WS(' ', COUNT(*), SUM(CRC32(CONCAT_WS(' ', %s)))) FROM %s.`%s`", columns, database, table)
+		onAllInstances(t, m.c, query, m.source.Value(t, query))
+	}
+}
+
+// hasOnlyFencedTheSource checks the kinds of statements that the import's account has run.
+func (m *liveImport) hasOnlyFencedTheSource(t *testing.T) {
+	t.Helper()
+	harmless := regexp.MustCompile(`^(select|show_\w+|set_option|change_db|begin|commit|rollback\w*|savepoint|(un)?lock_tables|flush|xa_recover|do|kill|error)$`)
+	kinds := m.source.Value(t, `SELECT GROUP_CONCAT(SUBSTRING_INDEX(EVENT_NAME, '/', -1))
+		FROM performance_schema.events_statements_summary_by_user_by_event_name
+		WHERE EVENT_NAME LIKE 'statement/sql/%' AND COUNT_STAR > 0 AND USER = '`+legacy.User+`'`)
+	for kind := range strings.SplitSeq(kinds, ",") {
+		if !harmless.MatchString(kind) {
+			t.Errorf("the import has run %q on the source, among %s", kind, kinds)
+		}
+	}
 }

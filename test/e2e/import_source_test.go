@@ -72,12 +72,19 @@ func sourceHost(t *testing.T) string {
 // needsImportSources skips a test outside make e2e-import.
 func needsImportSources(t *testing.T) (bin57 string, debian legacy.Debian) {
 	t.Helper()
-	bin57, debian = os.Getenv("E2E_IMPORT_57_BIN"), legacy.Debian(os.Getenv("E2E_IMPORT_DEBIAN"))
-	if bin57 == "" || debian == "" {
-		t.Skip("not run: E2E_IMPORT_57_BIN or E2E_IMPORT_DEBIAN is not set; install micromamba and run make e2e-import")
+	if debian = legacy.Debian(os.Getenv("E2E_IMPORT_DEBIAN")); debian == "" {
+		t.Skip("not run: E2E_IMPORT_DEBIAN is not set; run make e2e-import")
+	}
+	return needsMySQL57(t), debian
+}
+
+func needsMySQL57(t *testing.T) (bin string) {
+	t.Helper()
+	if bin = os.Getenv("E2E_IMPORT_57_BIN"); bin == "" {
+		t.Skip("not run: E2E_IMPORT_57_BIN is not set; install micromamba, and run the test with make")
 	}
 	needsVersions(t, import84)
-	return bin57, debian
+	return bin
 }
 
 // startShop starts a source with shopSchema.

@@ -100,10 +100,12 @@ func expectingNone(what, query string) task {
 	}
 }
 
-// selectSeries returns a query with one row for each n from 0 to count-1.
+// selectSeries returns a query with one row for each n from 0 to count-1. MySQL 5.7 has no recursive queries.
 func selectSeries(count int, columns string) string {
-	return fmt.Sprintf("WITH RECURSIVE s (n) AS (SELECT 0 UNION ALL SELECT n + 1 FROM s WHERE n + 1 < %d) SELECT %s FROM s", count, columns)
+	const digit = "(SELECT 0 d UNION SELECT 1 UNION SELECT 2 UNION SELECT 3) "
+	sum, tables := "t1.d", digit+"t1"
+	for weight := 4; weight < count; weight *= 4 {
+		sum, tables = fmt.Sprintf("%s + %d * t%[2]d.d", sum, weight), fmt.Sprintf("%s, %st%d", tables, digit, weight)
+	}
+	return fmt.Sprintf("SELECT %s FROM (SELECT %s n FROM %s ORDER BY n LIMIT %d) s", columns, sum, tables, count)
 }
-
-// allowLongSeries precedes a selectSeries of more than 1,000 rows.
-const allowLongSeries = "SET cte_max_recursion_depth = 100000; "

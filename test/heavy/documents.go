@@ -32,7 +32,7 @@ func prepareDocuments(ctx context.Context, db *sql.DB) error {
 	}
 	for ; batches == 0 || others+batches*batchBytes < pool+pool/4; batches++ {
 		rows := selectSeries(batchRows, "?, n, 0, REPEAT(RANDOM_BYTES(370), 10)")
-		if _, err := db.ExecContext(ctx, allowLongSeries+"INSERT INTO documents "+rows, batches); err != nil {
+		if _, err := db.ExecContext(ctx, "INSERT INTO documents "+rows, batches); err != nil {
 			return err
 		}
 	}

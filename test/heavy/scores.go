@@ -15,7 +15,7 @@ const (
 
 // prepareScores creates a table of the shape and default size of sysbench's, unless another activity has done so.
 func prepareScores() task {
-	return executing(allowLongSeries + `CREATE TABLE IF NOT EXISTS scores (id INT PRIMARY KEY, k INT NOT NULL, c CHAR(120), pad CHAR(60), INDEX k (k));
+	return executing(`CREATE TABLE IF NOT EXISTS scores (id INT PRIMARY KEY, k INT NOT NULL, c CHAR(120), pad CHAR(60), INDEX k (k));
 		INSERT IGNORE INTO scores ` + selectSeries(scoreRows, "n AS id, n AS k, HEX(RANDOM_BYTES(60)), HEX(RANDOM_BYTES(30))"))
 }
 

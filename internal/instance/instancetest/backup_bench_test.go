@@ -30,10 +30,11 @@ import (
 )
 
 var (
-	benchManager = flag.String("backup.manager", "", "path of the manager binary")
-	benchSizes   = flag.String("backup.mib", "", "sizes of the sysbench data in MiB, separated by spaces")
-	benchSeconds = flag.Int("backup.seconds", 0, "duration of each sysbench run")
-	benchPairs   = flag.Int("backup.pairs", 2, "pairs of sysbench runs with and without the archiver")
+	benchManager  = flag.String("backup.manager", "", "path of the manager binary")
+	benchBaseline = flag.String("backup.baseline", "", "path of another release's manager binary, for the logical backup")
+	benchSizes    = flag.String("backup.mib", "", "sizes of the sysbench data in MiB, separated by spaces")
+	benchSeconds  = flag.Int("backup.seconds", 0, "duration of each sysbench run")
+	benchPairs    = flag.Int("backup.pairs", 2, "pairs of sysbench runs with and without the archiver")
 )
 
 const (
