@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -160,7 +161,9 @@ func (s session) verifyImport(ctx context.Context, c *mysqlv1.MySQLCluster, time
 func hasComparisonEnded(c *mysqlv1.MySQLCluster, request string) bool {
 	v, reason := verification(c), importReason(c)
 	differs := len(v.Unrepairable()) > 0 && (v.Compared >= v.Tables || reason == mysqlv1.ReasonTablesDiffer)
-	return reason == mysqlv1.ReasonImportStalled || v.Request == request && (v.CompletionTime != nil || differs)
+	// A refused repair stays in the status until the feed has the request.
+	outdated := v.Request != request && strings.Contains(condition(c, mysqlv1.ConditionImported).Message, "cannot be copied again")
+	return reason == mysqlv1.ReasonImportStalled && !outdated || v.Request == request && (v.CompletionTime != nil || differs)
 }
 
 // importNeedsUser reports whether the import is done or waits for the user. A failed copy is retried automatically.

@@ -66,7 +66,7 @@ func renderImport(c *mysqlv1.MySQLCluster) string {
 		{"Verification:", renderVerification(status.Verification)},
 	}, func(row []string) bool { return row[1] == "" })
 	return paragraphs(unobservedNotice(c), columns(rows), bullets("Blockers:", status.Blockers),
-		bullets("Warnings:", status.Warnings), bullets("Copied again:", mismatchLines(verification(c).Repairs)),
+		bullets("Warnings:", status.Warnings), bullets("Earlier differences:", mismatchLines(verification(c).Repairs)),
 		bullets("Tables that differ:", mismatchLines(verification(c).Mismatches)), nextImportStep(c))
 }
 
@@ -100,7 +100,7 @@ func renderVerification(v *mysqlv1.ImportVerification) string {
 	case v == nil:
 		return ""
 	case v.CompletionTime != nil:
-		return fmt.Sprintf("all tables (%d) were equal at %s", v.Tables, v.CompletionTime.UTC().Format(time.RFC3339))
+		return fmt.Sprintf("all tables (%d) have been found equal, the last at %s", v.Tables, v.CompletionTime.UTC().Format(time.RFC3339))
 	}
 	return fmt.Sprintf("%d of %d tables compared, %d different", v.Compared, v.Tables, len(v.Mismatches))
 }

@@ -19,6 +19,7 @@ const (
 	ReasonGuardStopped    = "GuardStopped"
 	ReasonQuerySlower     = string(mysqlv1.ReasonQuerySlower)
 	ReasonAutoIncrement   = "AutoIncrementNearLimit"
+	ReasonInexact         = "NotReplicatedExactly"
 	ReasonIdleTransaction = string(signals.IdleTransaction)
 	ReasonLongQuery       = string(signals.LongQuery)
 	ReasonMissingIndex    = "MissingIndex"
@@ -106,6 +107,7 @@ func (in Input) sources() []source {
 		{ReasonGuardStopped, stoppedGuards(in.Reports), answered},
 		{ReasonQuerySlower, slowerQueries(in.Reports), answered},
 		{ReasonAutoIncrement, autoIncrements(inspected), some},
+		{ReasonInexact, inexactObjects(inspected), some},
 		{ReasonIdleTransaction, offenders(in, signals.IdleTransaction), answered},
 		{ReasonLongQuery, offenders(in, signals.LongQuery), answered},
 		{ReasonMissingIndex, missingIndexes(in.Cluster), true},

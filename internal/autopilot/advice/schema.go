@@ -52,6 +52,30 @@ func unusedIndexes(reports []signals.Report) (found []recommendation) {
 	return found
 }
 
+func inexactObjects(reports []signals.Report) (found []recommendation) {
+	for _, r := range reports {
+		for _, column := range r.Schema.Zoned {
+			name := identifier.Quote(column...)
+			found = append(found, recommendation{
+				Job: mysqlv1.JobAdvice, Subject: name,
+				Message: "Generated column " + name + " can have other values on a replica, at a standby and after a restore if any client " +
+					"writes with another time_zone than the default. Compute it from CAST(column AT TIME ZONE '+00:00' AS DATETIME), " +
+					"or let the application write it",
+				Evidence: "Its expression depends on the session's time zone, which MySQL does not log for every transaction",
+			})
+		}
+		for _, routine := range r.Schema.Escaped {
+			name := identifier.Quote(routine...)
+			found = append(found, recommendation{
+				Job: mysqlv1.JobAdvice, Subject: name,
+				Message:  "The COMMENT of routine " + name + " can have extra backslashes on a replica. Give it one without line breaks and backslashes",
+				Evidence: "MySQL logs the comment with escapes, although the routine has the mode NO_BACKSLASH_ESCAPES",
+			})
+		}
+	}
+	return found
+}
+
 func autoIncrements(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
 		for _, c := range r.Schema.AutoIncrements {

@@ -99,6 +99,10 @@ type Schema struct {
 	Unused []Index `json:"unused,omitempty"`
 	// AutoIncrements lists the columns that have used more than 60% of their range.
 	AutoIncrements []AutoIncrement `json:"autoIncrements,omitempty"`
+	// Zoned has the database, table and name of generated columns that depend on the session's time zone.
+	Zoned [][]string `json:"zoned,omitempty"`
+	// Escaped has the database and name of routines whose comment a binlog changes.
+	Escaped [][]string `json:"escaped,omitempty"`
 }
 
 // Index names an index.

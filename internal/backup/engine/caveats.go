@@ -5,15 +5,21 @@ package engine
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // warnAboutPrepared names the transactions that were undecided at the restored point.
 func (w *restoration) warnAboutPrepared(ctx context.Context, db *sql.DB) error {
 	xids, err := listPrepared(ctx, db)
+	for _, warning := range mixedFormatsWarning(xids) {
+		w.warn(warning)
+	}
 	switch {
 	case len(xids) == 0:
 	case w.Task.Kind == task.KindRestore:
@@ -42,4 +48,31 @@ func (w *restoration) warnAboutNumbers(ctx context.Context, db *sql.DB) error {
 			"other rows, because MySQL does not log the numbers that ALTER TABLE assigns; check them, or use a backup from after that statement")
 	}
 	return nil
+}
+
+// warnAboutReplay names the objects that binlogs do not reproduce exactly.
+func (w *restoration) warnAboutReplay(ctx context.Context, db *sql.DB) error {
+	if w.plan.Set.Equal(w.plan.Backups[0].GTIDSet) {
+		return nil
+	}
+	columns, errColumns := inexact.ZonedColumns(ctx, db)
+	if names := quoteAll(columns); len(names) > 0 {
+		w.Log.Info("Generated columns depend on the time zone", "columns", names)
+		w.warnings = append(w.warnings, "if a client has written with another time_zone than the default since the backup, the generated columns "+
+			someOf(names)+" may differ, because MySQL computes them again and does not log the zone of every transaction")
+	}
+	routines, errRoutines := inexact.EscapedComments(ctx, db)
+	if len(routines) > 0 {
+		w.warn("the COMMENT of " + someOf(quoteAll(routines)) + " has extra backslashes if the routine was created after the backup, " +
+			"because MySQL logs it with escapes despite NO_BACKSLASH_ESCAPES")
+	}
+	return errors.Join(errColumns, errRoutines)
+}
+
+func quoteAll(objects [][]string) []string {
+	names := make([]string, len(objects))
+	for i, parts := range objects {
+		names[i] = identifier.Quote(parts...)
+	}
+	return names
 }

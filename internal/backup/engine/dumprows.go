@@ -54,7 +54,10 @@ func (s *rowSource) describe(ctx context.Context, name tables.Name) (_ tables.Ta
 	switch {
 	case s.last.Name == name:
 	case s.own:
-		s.last, err = tables.DescribeOwn(ctx, s.db, name)
+		err = tables.RetryLocked(ctx, time.Hour, func() (err error) { // the sessions of the pool do not wait for LOCK TABLES
+			s.last, err = tables.DescribeOwn(ctx, s.db, name)
+			return err
+		})
 	default:
 		s.last, err = tables.Describe(ctx, s.conn, name)
 	}

@@ -38,7 +38,9 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 	if err != nil {
 		return err
 	}
+	accounts, definer := standIns{db: server.DB}, func(string) {}
 	if backup.Timeline == task.ExternalTimeline {
+		definer = func(account string) { accounts.add(ctx, account) }
 		// The dump has no mysql schema, so it gets the time zones that its events may name, and a new cluster's defaults.
 		err = prepareData(ctx, server.DB, mysql.RecordGeneration()...)
 	} else {
@@ -48,8 +50,8 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 		return err
 	}
 	// The XA transactions are prepared last, because their locks would block ALTER TABLE.
-	return w.spool(func(prepared io.Writer) error { return w.load(ctx, server, backup, prepared) }, func(prepared io.Reader) error {
-		err := errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, backup, variables),
+	return w.spool(func(prepared io.Writer) error { return w.load(ctx, server, backup, prepared, definer) }, func(prepared io.Reader) error {
+		err := errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, backup, variables), accounts.drop(ctx, w.warn),
 			redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added))
 		if err == nil && backup.PreparedSize > 0 {
 			err = w.runScript(ctx, server, backup, prepared)
@@ -62,13 +64,13 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 }
 
 // load runs a dump, except for the statements that prepare XA transactions.
-func (w *restoration) load(ctx context.Context, server *tempserver.Server, backup plan.Manifest, prepared io.Writer) error {
+func (w *restoration) load(ctx context.Context, server *tempserver.Server, backup plan.Manifest, prepared io.Writer, definer func(string)) error {
 	return w.download(ctx, backup, func(ctx context.Context, from io.Reader) error {
 		return pipe(ctx, func(_ context.Context, to io.Writer) error {
 			if backup.PreparedSize == 0 {
-				return sqldump.Adapt(from, to)
+				return sqldump.Adapt(from, to, definer)
 			}
-			err := sqldump.Adapt(io.LimitReader(from, backup.DataSize-backup.PreparedSize), to)
+			err := sqldump.Adapt(io.LimitReader(from, backup.DataSize-backup.PreparedSize), to, definer)
 			if err == nil {
 				_, err = io.Copy(prepared, from)
 			}

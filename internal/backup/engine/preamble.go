@@ -30,14 +30,14 @@ func (d donor) prepareDump(ctx context.Context, manifest *plan.Manifest) (preamb
 
 // definers creates a locked stand-in for each definer of a view or a function. The dump then replaces the tables of
 // accounts, which the server reads only at its next start. Without the stand-ins, it would refuse a view that calls a
-// function, and mark a view of another view as invalid.
+// function, and mark a view of another view as invalid. USE lets mysql --one-database skip them.
 func (d donor) definers(ctx context.Context) (string, error) {
 	accounts, err := queryRows(ctx, d.db, `SELECT User, Host FROM mysql.user WHERE CAST(CONCAT(User, '@', Host) AS BINARY) IN (
 		SELECT CAST(DEFINER AS BINARY) FROM information_schema.VIEWS WHERE TABLE_SCHEMA <> 'sys' UNION
 		SELECT CAST(DEFINER AS BINARY) FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA <> 'sys' AND ROUTINE_TYPE = 'FUNCTION') ORDER BY 1, 2`)
 	var b strings.Builder
 	for _, account := range accounts {
-		fmt.Fprintf(&b, "CREATE USER IF NOT EXISTS %[1]s IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK;\nGRANT SELECT, EXECUTE ON *.* TO %[1]s;\n",
+		fmt.Fprintf(&b, "USE `mysql`;\nCREATE USER IF NOT EXISTS %[1]s IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK;\nGRANT SELECT, EXECUTE ON *.* TO %[1]s;\n",
 			identifier.Quote(account[0])+"@"+identifier.Quote(account[1]))
 	}
 	return b.String(), err

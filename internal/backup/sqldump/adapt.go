@@ -37,16 +37,18 @@ var (
 	setCharacterSet  = regexp.MustCompile(`^/\*!\d+ SET character_set_client = `)
 	createTablespace = regexp.MustCompile(`^CREATE TABLESPACE (` + quotedName + `)`)
 	inTablespace     = regexp.MustCompile(`^\) /\*!50100 TABLESPACE (` + quotedName + `) .*?ENGINE=InnoDB`)
+	definerClause    = regexp.MustCompile(`^(?:CREATE|(?:/\*!\d+ CREATE\*/ )?/\*!\d+) DEFINER=(` + quotedName + `@` + quotedName + `)`)
 	compressed       = regexp.MustCompile(`^[^']* KEY_BLOCK_SIZE=(\d+)`)
 )
 
 // Adapt copies a dump with these changes. It allows invalid dates, which the load would turn into zeros. It drops the
 // SQL modes that no longer exist from the settings of routines, triggers and events. It creates a general
 // tablespace before the first table in it, which mysqldump omits. And it halves large binary values; see copyInsert.
-// It also applies LoadableEvent, which the dumps of earlier releases lack.
-func Adapt(from io.Reader, to io.Writer) error {
+// It also applies LoadableEvent, which the dumps of earlier releases lack. It passes the quoted account of each
+// DEFINER clause to definer before it writes the clause.
+func Adapt(from io.Reader, to io.Writer, definer func(account string)) error {
 	in := bufio.NewReaderSize(from, lineBuffer)
-	a := adapter{out: bufio.NewWriterSize(to, lineBuffer), tablespaces: map[string]bool{
+	a := adapter{definer: definer, out: bufio.NewWriterSize(to, lineBuffer), tablespaces: map[string]bool{
 		"`innodb_system`": true, "`innodb_file_per_table`": true, "`mysql`": true,
 	}}
 	for atStart := true; ; {
@@ -72,7 +74,8 @@ func Adapt(from io.Reader, to io.Writer) error {
 
 type adapter struct {
 	// out keeps its first error, and returns it from every later call.
-	out *bufio.Writer
+	out     *bufio.Writer
+	definer func(account string)
 	// held is a CREATE TABLE statement whose table options have not been read yet. It is nil outside of one.
 	held []byte
 	// tablespaces has the quoted names of those that exist.
@@ -110,10 +113,13 @@ func (a *adapter) line(line []byte) []byte {
 			a.tablespaces[string(match[1])] = true
 		}
 	}
-	return a.event(line)
+	return a.program(line)
 }
 
-func (a *adapter) event(line []byte) []byte {
+func (a *adapter) program(line []byte) []byte {
+	if match := definerClause.FindSubmatch(line); match != nil {
+		a.definer(string(match[1]))
+	}
 	if !bytes.HasPrefix(line, []byte(createEvent)) {
 		return line
 	}

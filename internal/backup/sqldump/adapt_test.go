@@ -47,7 +47,7 @@ func TestAdaptChangesOnlyWhatMysqldumpWrote(t *testing.T) {
 			c.want = c.dump
 		}
 		var got strings.Builder
-		if err := Adapt(strings.NewReader(c.dump), &got); err != nil || got.String() != c.want {
+		if err := Adapt(strings.NewReader(c.dump), &got, func(string) {}); err != nil || got.String() != c.want {
 			t.Errorf("%s: got %.400q and %v, want %.400q", name, got.String(), err, c.want)
 		}
 	}
@@ -55,7 +55,7 @@ func TestAdaptChangesOnlyWhatMysqldumpWrote(t *testing.T) {
 
 func TestAdaptReportsAFailedSource(t *testing.T) {
 	from := io.MultiReader(strings.NewReader("SELECT 1;\n"), iotest.ErrReader(io.ErrUnexpectedEOF))
-	if err := Adapt(from, io.Discard); !errors.Is(err, io.ErrUnexpectedEOF) {
+	if err := Adapt(from, io.Discard, func(string) {}); !errors.Is(err, io.ErrUnexpectedEOF) {
 		t.Errorf("got %v", err)
 	}
 }

@@ -46,7 +46,7 @@ func TestStoredEventLoadsWithHighNotPrecedence(t *testing.T) {
 	const dump = saveMode + "= @@sql_mode */ ;;\n/*!50003 SET sql_mode = 'HIGH_NOT_PRECEDENCE' */ ;;\n" +
 		createEvent + " /*!50106 EVENT `a ON COMPLETION NOT PRESERVE` ON SCHEDULE AT '2037-01-01'%s ENABLE DO SET @a = 1 */ ;;\n"
 	var out strings.Builder
-	if err := Adapt(strings.NewReader(fmt.Sprintf(dump, " ON COMPLETION NOT PRESERVE")), &out); err != nil || out.String() != fmt.Sprintf(dump, "") {
+	if err := Adapt(strings.NewReader(fmt.Sprintf(dump, " ON COMPLETION NOT PRESERVE")), &out, func(string) {}); err != nil || out.String() != fmt.Sprintf(dump, "") {
 		t.Errorf("got %q and %v", out.String(), err)
 	}
 }

@@ -21,7 +21,7 @@ func TestAdaptHalvesLargeValuesAndKeepsTheirBytes(t *testing.T) {
 		"INSERT INTO %[1]s VALUES (1,'\\'%[2]s\\\\',0x%[3]X),(2,'',0x00FF);\nINSERT INTO %[1]s VALUES (3,'',0x%[4]X);\n"+
 		"/*!40000 ALTER TABLE %[1]s ENABLE KEYS */;\n", table, lookalike, value, value[1:])
 	var adapted strings.Builder
-	if err := Adapt(strings.NewReader(dump), &adapted); err != nil || adapted.Len() > len(dump)*55/100 {
+	if err := Adapt(strings.NewReader(dump), &adapted, func(string) {}); err != nil || adapted.Len() > len(dump)*55/100 {
 		t.Fatalf("%d of %d bytes are left: %v", adapted.Len(), len(dump), err)
 	}
 	server := mysqld.StartBare(t)
@@ -41,7 +41,7 @@ func TestAdaptHalvesLargeValuesAndKeepsTheirBytes(t *testing.T) {
 func TestAdaptKeepsLiteralsInRoutines(t *testing.T) {
 	dump := "CREATE PROCEDURE p()\nINSERT INTO `t` VALUES (0x" + strings.Repeat("AB", longHex) + ") ;;\n"
 	var adapted strings.Builder
-	if err := Adapt(strings.NewReader(dump), &adapted); err != nil || adapted.String() != dump {
+	if err := Adapt(strings.NewReader(dump), &adapted, func(string) {}); err != nil || adapted.String() != dump {
 		t.Errorf("the routine has changed: %v", err)
 	}
 }

@@ -29,8 +29,12 @@ func (t transition) followingState() (mysqlv1.Reason, string) {
 	case r.Problem != "":
 		return mysqlv1.ReasonBehindSource, r.Problem
 	}
-	return mysqlv1.ReasonReadyForCutover, fmt.Sprintf("every table (%d) equals the source's, and the cluster is current; to move "+
-		"the writes, set spec.import.phase to Cutover", v.Tables)
+	var except string
+	if len(t.cluster.Spec.Import.AcceptDifferences) > 0 {
+		except = " apart from spec.import.acceptDifferences"
+	}
+	return mysqlv1.ReasonReadyForCutover, fmt.Sprintf("every table (%d) equals the source's%s, and the cluster is current; to move "+
+		"the writes, set spec.import.phase to Cutover", v.Tables, except)
 }
 
 func describeMismatches(v *mysqlv1.ImportVerification) (mysqlv1.Reason, string) {
@@ -43,7 +47,7 @@ func describeMismatches(v *mysqlv1.ImportVerification) (mysqlv1.Reason, string) 
 
 func describeComparison(v *mysqlv1.ImportVerification) string {
 	if v.Compared == v.Tables && len(v.Pending) > 0 {
-		return fmt.Sprintf("comparing the tables again that have been altered (%d), such as %s", len(v.Pending), v.Pending[0])
+		return fmt.Sprintf("comparing the tables again that may have changed (%d), such as %s", len(v.Pending), v.Pending[0])
 	}
 	return fmt.Sprintf("comparing the tables with the source's (%d done)", v.Compared)
 }

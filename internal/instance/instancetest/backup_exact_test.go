@@ -35,8 +35,10 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 	k := w.volumeTasks()
 	awaitArchive := k.archive()
 	w.script("db-0", misprinted+preparedTransactions)
-	k.backup("physical", plan.Physical)
-	k.backup("logical", plan.Logical)
+	w.script("db-0", "CREATE TABLE app.daily (at TIMESTAMP, day DATE AS (at), UNIQUE one_a_day (day))")
+	for method, want := range map[plan.Method]string{plan.Physical: "different format IDs", plan.Logical: "app.daily.one_a_day"} {
+		k.backUpWithWarning(method, want)
+	}
 	w.equal() // the temporary table for the labels has created no GTID
 	w.script("db-0", "XA COMMIT 'a'; XA ROLLBACK 'c'; XA COMMIT 'empty'; DELETE FROM app.audit")
 	// The rows get another order on the primary than they have in the backups.
@@ -45,7 +47,7 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 
 	for _, id := range []string{"physical", "logical"} {
 		got := k.restoreInPlace(task.Restore{SnapshotID: id, GTIDSet: &all})
-		for _, want := range []string{"transactions X'62',X'ff',7 were prepared", "`app`.`ledger` may have other AUTO_INCREMENT"} {
+		for _, want := range []string{"transactions X'62',X'ff',7 were prepared", "`app`.`ledger` may have other AUTO_INCREMENT", "`app`.`odd`.`day`"} {
 			if !strings.Contains(got.Warning, want) {
 				t.Errorf("the restore of the %s backup has the warning %q, without %q", id, got.Warning, want)
 			}
@@ -63,5 +65,14 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 	w.script("db-0", "XA START 'd'; DELETE FROM app.t; XA END 'd'; XA PREPARE 'd'; FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
 	if got := w.volumeTasks().tryDump("purged"); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "X'64',X'',1") {
 		t.Errorf("a dump after the binlog was purged ends with %s %+v", got.Error, got.Backup)
+	}
+}
+
+func (k tasks) backUpWithWarning(method plan.Method, want string) {
+	k.w.t.Helper()
+	t := k.base
+	t.Kind, t.Backup = task.KindBackup, &task.Backup{ID: string(method), Method: method, Donors: []string{"db-1", "db-0"}, RetentionDays: 7}
+	if got := k.run(t); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), want) {
+		k.w.t.Fatalf("%s backup: %s %+v, want a warning with %q", method, got.Error, got.Backup, want)
 	}
 }

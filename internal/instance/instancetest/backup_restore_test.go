@@ -270,6 +270,9 @@ func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 	external := mysqld.StartBare(t, "--skip-networking=OFF", "--bind-address=127.0.0.1", "--port="+strconv.Itoa(port))
 	external.Query(t, "SET NAMES utf8mb4; CREATE DATABASE `"+name+"`; CREATE TABLE `"+name+"`.t ENGINE = MyISAM SELECT 7 AS id;"+
 		`CREATE USER dump IDENTIFIED BY 'p"a s''s\\$(id)#'; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, SHOW_ROUTINE ON *.* TO dump`)
+	external.Query(t, "SET NAMES utf8mb4; CREATE USER author; GRANT ALL ON *.* TO author;\nUSE `"+name+"`;\n"+
+		`CREATE DEFINER = author FUNCTION unit() RETURNS INT DETERMINISTIC RETURN 1;
+		CREATE DEFINER = author VIEW b AS SELECT id + unit() AS summed FROM t; CREATE DEFINER = author VIEW a AS SELECT summed FROM b`)
 
 	k := w.tasks()
 	k.base.Source, k.base.Timeline.ID = task.ExternalSource("legacy"), task.ExternalTimeline
@@ -296,10 +299,13 @@ func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 	}
 
 	k.base.Stores = dump.Stores[1:]
-	if got := k.restoreInPlace(task.Restore{}); got.Database != name || got.SnapshotID != "c" {
+	if got := k.restoreInPlace(task.Restore{}); got.Database != name || got.SnapshotID != "c" || !strings.Contains(got.Warning, "`author`@`%`") {
 		t.Errorf("restored %+v", got)
 	}
 	if got := w.admin("db-0").query("SELECT id FROM `" + name + "`.t"); got != "7" {
 		t.Errorf("restored row = %q", got)
 	}
+	w.script("db-0", "CREATE USER author; GRANT SELECT, EXECUTE ON *.* TO author")
+	w.admin("db-0").expect("SELECT summed FROM `"+name+"`.a", "8")
+	w.admin("db-0").expect("SELECT COUNT(*) FROM information_schema.COLUMNS WHERE COLUMN_NAME = 'summed'", "2")
 }

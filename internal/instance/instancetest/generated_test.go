@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/copytest"
@@ -118,6 +119,11 @@ func (g generatedCluster) checkStandby(t *testing.T, backup generatedBackup) {
 		copied.Reports = append(copied.Reports, "the row check fails for "+table[1])
 		upTo = new(strings.Replace(failed, ":", ":1-", 1))
 		w.instances["db-0"].end()
+	}
+	routines, err := inexact.EscapedComments(t.Context(), copied.DB)
+	g.w.must(err)
+	for _, name := range routines {
+		copied.Reports = append(copied.Reports, "the advice names the comment of "+name[1])
 	}
 	g.batch.Check(t, copied)
 }

@@ -5,6 +5,7 @@ package sampler
 import (
 	"context"
 	"database/sql"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -14,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
@@ -101,7 +103,16 @@ func (in *inspector) inspect(ctx context.Context, db *sql.DB, now time.Time) (*s
 	if err := readAutoIncrements(ctx, conn, inspection); err != nil {
 		return nil, fmt.Errorf("read the AUTO_INCREMENT values: %w", err)
 	}
-	return inspection.Finish(), nil
+	found := inspection.Finish()
+	return found, readInexact(ctx, conn, found)
+}
+
+func readInexact(ctx context.Context, conn *sql.Conn, into *signals.Schema) error {
+	const shown = 3 // other advice must still fit into the status
+	columns, errColumns := inexact.ZonedColumns(ctx, conn)
+	routines, errRoutines := inexact.EscapedComments(ctx, conn)
+	into.Zoned, into.Escaped = slices.Clone(columns[:min(len(columns), shown)]), slices.Clone(routines[:min(len(routines), shown)])
+	return errors.Join(errColumns, errRoutines)
 }
 
 // name identifies a table, or one of its indexes or columns.

@@ -316,8 +316,10 @@ func (f fixture) schemaIsInspected(t *testing.T) {
 		"SELECT a FROM `t``1` FORCE INDEX (used) WHERE c = 1; SELECT e FROM `t``1` FORCE INDEX (e) WHERE e = 1")
 	// WHERE tenant_id = ? ORDER BY id needs the index tenant.
 	f.server.Query(t, "CREATE TABLE shop.orders (id INT PRIMARY KEY, tenant_id INT, created DATETIME, KEY tenant (tenant_id), KEY tenant_date (tenant_id, created))")
+	f.server.Query(t, "CREATE TABLE shop.visits (at TIMESTAMP, day DATE AS (DATE(at)) STORED, utc DATETIME AS (CAST(at AT TIME ZONE '+00:00' AS DATETIME)) STORED)")
 	in, now := &inspector{}, time.Now()
 	want := &signals.Schema{
+		Zoned:          [][]string{{"shop", "visits", "day"}},
 		KnowsKeys:      true,
 		Redundant:      []signals.Index{{Schema: "a.b", Table: "t`1", Name: "a", CoveredBy: "ab"}},
 		AutoIncrements: []signals.AutoIncrement{{Schema: "a.b", Table: "t`1", Column: "id", Type: "tinyint", Percent: 78}},

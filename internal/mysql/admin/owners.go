@@ -56,7 +56,7 @@ type TakenError struct {
 func (e *TakenError) Error() string {
 	if e.Granted {
 		return fmt.Sprintf("an account outside this namespace may write to a database named %s, possibly through a pattern; "+
-			"recreate this object with another spec.name, or ask the cluster's owner to narrow that grant", e.Text)
+			"recreate this object with another spec.name, or, unless that database exists, ask the cluster's owner to narrow that grant", e.Text)
 	}
 	if e.Owner != "" {
 		return fmt.Sprintf("the %s name %s belongs to namespace %s; recreate this object with another spec.name, or release the name as docs/sharing.md describes",

@@ -186,16 +186,29 @@ func expression(kind byte, value []byte) string {
 	case typeOpaque:
 		column, data := parseOpaque(value)
 		return fromColumn(column, fmt.Sprintf("x'%x'", data))
+	case typeTime:
+		return exactTime(strings.Trim(text, `"`))
 	}
 	return temporal(kind, fmt.Sprintf("_ascii x'%x'", bytes.Trim(value, `"`)))
+}
+
+// exactTime allows for older servers, which store every 32 hours of a TIME as 24 in JSON.
+func exactTime(text string) string {
+	const stored, given = 24, 32
+	cast := func(text string) string { return fmt.Sprintf("CAST(_ascii x'%x' AS TIME(6))", text) }
+	digits, _, _ := strings.Cut(strings.TrimPrefix(text, "-"), ":")
+	hours, _ := strconv.Atoi(digits)
+	if hours < given {
+		return cast(text)
+	}
+	raised := strings.Replace(text, digits, strconv.Itoa(hours+(hours-given+stored)/stored*(given-stored)), 1)
+	return "IF(CAST(TIME'32:00:00' AS JSON) = CAST(TIME'24:00:00' AS JSON), CAST(" + cast(raised) + " AS JSON), CAST(" + cast(text) + " AS JSON))"
 }
 
 func temporal(kind byte, literal string) string {
 	switch kind {
 	case typeDate:
 		return "CAST(" + literal + " AS DATE)"
-	case typeTime:
-		return "CAST(" + literal + " AS TIME(6))"
 	case typeDateTime:
 		return "CAST(" + literal + " AS DATETIME(6))"
 	}

@@ -20,6 +20,8 @@ func storesTextExactlyOrNotAtAll(t *testing.T, server *mysqld.Server) {
 		{"SET NAMES utf8; INSERT people VALUES ('a😀b', '')", "", invalid + "utf8"},
 		{"SET NAMES ujis; INSERT people VALUES ('Zo\xeb M', '')", "", invalid + "ujis"},
 		{"SET NAMES sjis; INSERT people VALUES ('\x95\\', ';')", "", "a sjis character on line 2"},
+		{"BEGIN; INSERT people VALUES (_binary 'Zo\xeb M', '')", "", "line 2: MySQL has changed text"},
+		{"CREATE TEMPORARY TABLE old (t TEXT) CHARSET latin1; INSERT old VALUES ('中')", "", "line 2: MySQL has changed text"},
 		{"SET NAMES gbk; INSERT people VALUES ('\xd6\xd0', '')", "中:", ""},
 		{"SET NAMES latin1; INSERT people VALUES ('Zo\xeb M\xfcller', '')", "Zoë Müller:", ""},
 		{"INSERT people VALUES ('ë', _binary '\xeb'), ('ü', '\xff\\0')", "ë:EB,ü:FF00", ""},

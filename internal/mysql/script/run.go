@@ -14,6 +14,7 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/go-sql-driver/mysql"
 
@@ -131,7 +132,7 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 			return r.exec(ctx, conn, "COMMIT")
 		}
 		if err == nil {
-			err = r.exec(ctx, conn, adapt(statement, lexer.ParseMode(mode)))
+			err = r.execInMode(ctx, conn, statement, mode)
 		}
 		if err != nil {
 			return err
@@ -143,6 +144,23 @@ func (r Runner) runSession(ctx context.Context, db *sql.DB, statements *scanner)
 
 func mayChangeMode(statement string) bool {
 	return strings.Contains(strings.ToLower(statement), "sql_mode") || lexer.New(statement, lexer.Mode{}).NextSQL().Is("EXECUTE")
+}
+
+// execInMode fails if a column has not taken the statement's text, which is only a warning without a strict SQL mode.
+func (r Runner) execInMode(ctx context.Context, conn *sql.Conn, statement, mode string) error {
+	err := r.exec(ctx, conn, adapt(statement, lexer.ParseMode(mode)))
+	if err != nil || strings.Contains(mode, "STRICT_") || !strings.ContainsFunc(statement, func(c rune) bool { return c > unicode.MaxASCII }) {
+		return err
+	}
+	warnings, err := resultset.Strings(ctx, conn, "SHOW WARNINGS")
+	if err != nil {
+		return r.explain(ctx, err)
+	}
+	if slices.ContainsFunc(warnings, func(w []string) bool { return w[1] == "1366" && strings.Contains(w[2], " string ") }) {
+		return errors.New("MySQL has changed text that is not valid in its column's character set (warning 1366); " +
+			"give the column the character set utf8mb4, or a binary type for binary data")
+	}
+	return nil
 }
 
 func (r Runner) exec(ctx context.Context, conn *sql.Conn, statement string) error {

@@ -4,6 +4,7 @@ package tables
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/jsontypes"
 )
@@ -33,6 +34,9 @@ func (b *batch) appendBytes(value []byte, inline int) {
 	if len(value) > inline {
 		b.text, b.parameters = append(b.text, "CAST(? AS BINARY)"...), append(b.parameters, value)
 		return
+	}
+	if len(value) > largeRow { // repeated growth would leave several copies to the collector
+		b.text = slices.Grow(b.text, len(value)+bytes.Count(value, []byte(`'`))+bytes.Count(value, []byte(`\`))+largeRow)
 	}
 	b.text = append(b.text, "_binary'"...)
 	for {

@@ -26,6 +26,7 @@ type Dumper struct {
 
 // Dump writes the rows of a table, with a verb such as INSERT. The statements do not name the database.
 func (d Dumper) Dump(ctx context.Context, t Table, verb string, to io.Writer) error {
+	d.Limits.Add(t.zonedKeys()...)
 	part := Part{From: d.From, Table: t}
 	f, err := writingFormat(ctx, part, d.Zone, d.Limits)
 	if err != nil {

@@ -117,7 +117,7 @@ func (p pair) check(t *testing.T, transfer func(*testing.T, Table, *Limits)) {
 		inSession(t, p.target.DB, "USE copied", table.Statement)
 		transfer(t, table, &limits)
 		want, got := sumOf(t, p.reader, table.Name), sumOf(t, p.target, Name{"copied", row[0]})
-		if !got.SameValues(want) || (got == want) == (row[0] == "odd_zone") {
+		if !got.SameValues(want) || (got == want) == strings.HasPrefix(row[0], "odd_") {
 			t.Errorf("the checksum of %s is %v, and that of its copy %v", row[0], want, got)
 		}
 	}
@@ -137,7 +137,7 @@ func probes() []string {
 	list := []string{
 		"SELECT *, e + 0, s + 0 FROM %s.labels", "SELECT *, f * 1e0, m * 1e0, r * 1e0 FROM %s.defaults", "SELECT * FROM %s.parts PARTITION (b)",
 		"SELECT *, f * 1e0 FROM %s.scalars", "SELECT * FROM %s.zoned", "SELECT id, ts FROM %s.odd_zone", "SELECT * FROM %s.keyless USE INDEX ()",
-		"SELECT j FROM %s.documents WHERE id IN (4, 5, 6, 7, 8, 9, 10, 3000, 3001)", "SELECT j -> '$.price' FROM %s.wide",
+		"SELECT * FROM %s.checked", "SELECT j FROM %s.documents WHERE id IN (4, 5, 6, 7, 8, 9, 10, 3000, 3001)", "SELECT j -> '$.price' FROM %s.wide",
 	}
 	for i := range 12 {
 		list = append(list, fmt.Sprintf("SELECT id, JSON_TYPE(%[1]s), IF(JSON_TYPE(%[1]s) = 'DOUBLE', %[1]s * 1e0, 0), "+
@@ -149,7 +149,7 @@ func probes() []string {
 func (p pair) expectLimits(t *testing.T, got []Limit) {
 	t.Helper()
 	limit := func(table, column string, cause Cause) Limit { return Limit{Name{"original", table}, column, cause} }
-	want := []Limit{limit("odd_zone", "clock", UnknownZone)}
+	want := []Limit{limit("odd_locale", "month", UnknownZone), limit("odd_zone", "clock", UnknownZone)}
 	if p.version == "5" {
 		want = append(want, limit("old", "a", InvalidText), limit("old", "u", InvalidText), limit("old", "j", DegradedJSON))
 	}

@@ -30,7 +30,8 @@ const (
 	DegradedJSON Cause = "some binary, YEAR or TIMESTAMP scalars in JSON keep their text but change their type, because no " +
 		"statement of MySQL 8.0 or later can write them"
 	InvalidText Cause = "bytes that are invalid in the column's character set become ?, because MySQL 8.0 and later refuse them"
-	UnknownZone Cause = "stored generated values may differ, because MySQL computes them again and no time zone reproduces them"
+	UnknownZone Cause = "stored generated values may differ, because MySQL computes them again, and they were written " +
+		"by another version, or with a time zone or another setting that is not known"
 )
 
 // Limits collects limits without repeating any. It is safe for concurrent use.

@@ -14,6 +14,7 @@ import (
 	_ "time/tzdata" // Time zones must not depend on the files of an image.
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
 // This file chooses the time zone in which a row is written. The target computes generated columns, functional indexes
@@ -36,7 +37,7 @@ type zoning struct {
 }
 
 func newZoning(ctx context.Context, from Querier, t Table, usual string) (z zoning, _ error) {
-	if !t.usesZone() {
+	if !t.usesZone() && !slices.ContainsFunc(t.columns, column.usesSettings) {
 		return z, nil
 	}
 	if z.location, _ = time.LoadLocation(usual); z.location != nil || strings.Contains(usual, ":") {
@@ -44,7 +45,7 @@ func newZoning(ctx context.Context, from Querier, t Table, usual string) (z zoni
 	}
 	zone := cmp.Or(z.usual, utc)
 	inUsual, dependent := t.reproduced(shift{"CONVERT_TZ(%s, " + utc + ", " + zone + ")", "CONVERT_TZ(%s, " + zone + ", " + utc + ")"})
-	if len(dependent) == 0 {
+	if inUsual == "" {
 		return z, nil
 	}
 	row, err := QueryRow(ctx, from, "SELECT TIMESTAMPDIFF(MINUTE, NOW(), CONVERT_TZ(NOW(), "+utc+", @@GLOBAL.time_zone)), "+
@@ -70,6 +71,14 @@ func (t Table) usesZone() bool {
 		slices.ContainsFunc(t.columns, func(c column) bool { return c.kind == kindTimestamp }))
 }
 
+// usesSettings reports whether a generated value depends on a variable such as lc_time_names or
+// div_precision_increment. No zone reproduces a row that was written with another value, so its column is named.
+func (c column) usesSettings() bool {
+	return c.text != nil && slices.ContainsFunc(c.text.expression, func(token string) bool {
+		return slices.Contains([]string{"/", "aes_decrypt", "aes_encrypt", "date_format", "dayname", "monthname", "week"}, token)
+	})
+}
+
 // offsetsAround selects every quarter of an hour. Those that differ from the likely one by whole hours come first.
 func offsetsAround(likely int) string {
 	const quarter, highest = 15, 14 * hour
@@ -92,7 +101,8 @@ func offsetsAround(likely int) string {
 // shift has the formats of two expressions, which convert between UTC and a zone.
 type shift struct{ toLocal, toUTC string }
 
-// reproduced returns a condition for a session in UTC. It is true if a zone gives the stored generated values of a row.
+// reproduced returns a condition for a session in UTC. It is true if a zone gives the stored generated values of a row,
+// and satisfies its constraints.
 func (t Table) reproduced(s shift) (condition string, dependent []column) {
 	local := map[string]string{} // the values of the columns that depend on the zone
 	for _, c := range t.columns {
@@ -106,14 +116,25 @@ func (t Table) reproduced(s shift) (condition string, dependent []column) {
 			continue
 		}
 		switch computed := s.apply(c.text.expression, local); {
-		case computed == strings.Join(c.text.expression, "") && c.kind != kindTimestamp:
+		case computed == strings.Join(c.text.expression, "") && c.kind != kindTimestamp && !c.usesSettings():
 		case c.virtual:
 			local[c.name] = c.cast(computed)
 		default:
-			conditions, dependent = append(conditions, c.cast(cmp.Or(local[c.name], c.name))+" <=> "+c.cast(computed)), append(dependent, c)
+			conditions, dependent = append(conditions, c.equal(cmp.Or(local[c.name], c.name), computed)), append(dependent, c)
 		}
 	}
-	return strings.Join(conditions, " AND "), dependent
+	return strings.Join(append(conditions, s.checks(t.Definition, local)...), " AND "), dependent
+}
+
+func (s shift) checks(d Definition, local map[string]string) (conditions []string) {
+	for _, check := range d.Checks {
+		printed := strings.TrimPrefix(check.clause, "CHECK ")
+		// The other ending is NOT ENFORCED.
+		if computed := s.apply(splitTokens(printed, lexer.Mode{}), local); computed != printed && strings.HasSuffix(printed, ")") {
+			conditions = append(conditions, "("+computed+" IS NOT FALSE)")
+		}
+	}
+	return conditions
 }
 
 // apply returns an expression that has in UTC the value that the tokens have in the zone.
@@ -141,6 +162,19 @@ func (s shift) call(function, argument string) string {
 		return fmt.Sprintf(s.toLocal, function+argument)
 	}
 	return function + "(" + fmt.Sprintf(s.toUTC, argument) + ")"
+}
+
+// equal compares a stored value with a computed one. MySQL 5.7 has no cast to a floating-point type.
+func (c column) equal(stored, computed string) string {
+	if c.kind != kindFloat {
+		return c.cast(stored) + " <=> " + c.cast(computed)
+	}
+	tolerance := map[string]string{"float": "1e-7", "double": "1e-15"}[c.dataType] + " * ABS(" + stored + ")"
+	if _, scale, fixed := strings.Cut(c.columnType, ","); fixed {
+		scale, _, _ = strings.Cut(scale, ")")
+		tolerance += " + 0.51e-" + scale
+	}
+	return fmt.Sprintf("IFNULL(ABS(%[1]s * 1e0 - %[2]s * 1e0) <= %[3]s, %[1]s <=> %[2]s)", stored, "("+computed+")", tolerance)
 }
 
 // cast converts a value about as storing it in the column does.

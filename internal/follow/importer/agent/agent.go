@@ -102,7 +102,7 @@ func (a *Agent) connect(ctx context.Context) (err error) {
 func (a *Agent) follow(ctx context.Context, r control.Request, report *control.Report) error {
 	state := a.stream.state()
 	report.LagSeconds, report.Checkpoints = state.lag, state.checkpoints
-	problem := errors.Join(a.verifier.recheckLabels(ctx, r), a.verifier.report(report))
+	problem := errors.Join(a.verifier.recheck(ctx, r), a.verifier.report(report))
 	if state.problem != nil && (isLasting(state.problem) || !isLasting(problem)) {
 		return state.problem
 	}

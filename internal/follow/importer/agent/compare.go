@@ -22,6 +22,9 @@ type snapshotFunc func(context.Context, []check.Table) (*outside.Snapshot, error
 // compare returns what differs in a table, or "". It begins with the lock that clients notice least. A difference is
 // confirmed with the joined tables locked, because MySQL 5.7 cascades to a table without locking it.
 func (v *verifier) compare(ctx context.Context, t check.Table, all []check.Table) (string, error) {
+	if !t.Replaceable() {
+		return "the source has it in the engine " + t.Engine, nil
+	}
 	server := v.stream.source
 	alone := func(ctx context.Context, of []check.Table) (*outside.Snapshot, error) {
 		return server.Snapshot(ctx, of, outside.LockRead, 1)

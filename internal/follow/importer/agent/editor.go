@@ -4,10 +4,11 @@ package agent
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/history"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/convert"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
@@ -35,23 +36,48 @@ func (e *editor) Begin(id binlog.GTID) {
 
 func (e *editor) Edit(q *binlog.QueryEvent) (keep bool) {
 	s := e.stream
-	kind, objects := history.Describe(q.Query)
+	names := s.note(q)
 	if !e.converter.Edit(q) {
 		return false
 	}
 	// The applier refuses an XA transaction that has written nothing.
 	q.AfterWrite = e.filtered && strings.HasPrefix(q.Text, "XA END ")
-	var names []tables.Name
-	for _, o := range objects {
-		if name := s.nameOf(o.Database, o.Name); outside.IsUserSchema(name.Database) {
-			names = append(names, name)
-			s.results.Note(kind, name)
-		}
-	}
 	if e.failing {
 		s.stall.add(e.current, names...)
 	}
 	return !s.results.OmitsStatement(e.current, names)
+}
+
+// note voids the verification of what a statement may change, and returns the objects that it names.
+func (s *stream) note(q *binlog.QueryEvent) (names []tables.Name) {
+	kind, objects := outside.Describe(q.Query)
+	for _, o := range objects {
+		if name := s.nameOf(o.Database, o.Table); name.Database != "" && outside.IsUserSchema(name.Database) {
+			names = append(names, name)
+			s.results.Note(kind, name)
+		}
+		if slices.Contains([]string{"CREATE VIEW", "CREATE FUNCTION", "CREATE TRIGGER", "RENAME TABLE"}, kind) {
+			s.indirect.Store(strings.ToLower(o.Table), true)
+		}
+	}
+	if len(objects) > 0 && outside.ChangesRows(kind) && (q.Truncated || !outside.IsConfined(q.Query, s.isIndirect)) {
+		s.results.Restart()
+	}
+	return names
+}
+
+func (s *stream) isIndirect(name string) bool {
+	_, found := s.indirect.Load(name)
+	return found && name != ""
+}
+
+// listIndirect only adds names, because the feed may still send statements from before an object was dropped.
+func (s *stream) listIndirect(ctx context.Context) error {
+	names, err := s.source.IndirectNames(ctx)
+	for _, name := range names {
+		s.indirect.Store(name, true)
+	}
+	return err
 }
 
 // RowDatabase moves omitted rows to mysql, which the channel's filter ignores.
@@ -91,7 +117,7 @@ func (s *stream) convertProgram(p tables.Program) tables.Program {
 // prepareEditor measures the zones again, because the address may now reach another server than the copied one.
 func (s *stream) prepareEditor(ctx context.Context, origin imported.Origin) error {
 	clocks, err := s.source.Clocks(ctx)
-	if err != nil {
+	if err := errors.Join(err, s.listIndirect(ctx)); err != nil {
 		return err
 	}
 	row, err := tables.QueryRow(ctx, s.primary.Pool(), "SELECT @@version, @@lower_case_table_names")

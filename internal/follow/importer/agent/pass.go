@@ -56,7 +56,7 @@ func (p *pass) run(ctx context.Context) error {
 
 func (p *pass) verifyTables(ctx context.Context) error {
 	all, err := p.stream.source.Tables(ctx)
-	if err != nil {
+	if err := errors.Join(err, p.stream.listIndirect(ctx)); err != nil {
 		return err
 	}
 	names, listed := make([]tables.Name, len(all)), map[tables.Name]check.Table{}

@@ -41,6 +41,8 @@ type stream struct {
 	lowerCase bool
 	results   *verification.Results
 	stall     stall
+	// indirect has the IndirectNames of the source as keys.
+	indirect sync.Map
 
 	mu  sync.Mutex
 	lag feed.LagMeter

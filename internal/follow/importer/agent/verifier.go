@@ -46,8 +46,8 @@ type verifier struct {
 	problem          atomic.Pointer[error]
 	// warnings has the accepted differences as keys.
 	warnings sync.Map
-	// labelsChecked is true while a cutover is wanted for which recheckLabels has run.
-	labelsChecked bool
+	// rechecked is true while a cutover is wanted for which recheck has run.
+	rechecked bool
 	// divergences is that of the stream at the last request.
 	divergences int
 	// copies counts the repairs of each table since it was last found equal. Only run uses it.
@@ -58,7 +58,7 @@ func (a *Agent) newVerifier(s *stream) *verifier {
 	v := &verifier{stream: s, results: s.results, log: a.Log, copies: map[tables.Name]int{}}
 	v.repairer = &repair.Repairer{
 		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Zones: s.zones, Convert: s.convertProgram,
-		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Accepted: a.Task.Import.AcceptDifferences},
+		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Owner: a.Task.Cluster.Owner, Accepted: a.Task.Import.AcceptDifferences},
 		Obstacle: v.obstacle, Progress: &v.progress, Warn: v.warn, Advanced: func() { v.problem.Store(nil) },
 	}
 	return v
@@ -101,23 +101,6 @@ func (v *verifier) warn(text string) {
 	if _, known := v.warnings.LoadOrStore(text, true); !known {
 		v.log.Info("Found an accepted difference", "warning", text)
 	}
-}
-
-// recheckLabels has the tables compared again before a cutover that may have been copied with hidden labels. The source
-// shows such a label once a row uses it.
-func (v *verifier) recheckLabels(ctx context.Context, r control.Request) error {
-	if !r.WantsCutover || v.labelsChecked || len(v.repairer.Cluster.Accepted) == 0 {
-		v.labelsChecked = r.WantsCutover
-		return nil
-	}
-	rows, err := tables.Query(ctx, v.stream.primary.Pool(), `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
-		WHERE DATA_TYPE IN ('enum', 'set') AND (COLUMN_TYPE LIKE '%?%' OR LENGTH(COLUMN_TYPE) > CHAR_LENGTH(COLUMN_TYPE)
-		OR IFNULL(CHARACTER_SET_NAME, 'binary') = 'binary')`)
-	for _, row := range rows {
-		v.results.Note("ALTER TABLE", tables.Name{Database: row[0], Table: row[1]})
-	}
-	v.labelsChecked = err == nil
-	return err
 }
 
 func (v *verifier) isPaused() bool {
@@ -177,12 +160,7 @@ func (v *verifier) catchUp(ctx context.Context) error {
 	now, err := server.Point(ctx, server.DB)
 	if err == nil {
 		from := outside.Point{Observation: feed.Observation{Position: position}, UUID: state.SourceUUID}
-		_, err = server.FindChange(ctx, from, now, func(c outside.Change) bool {
-			if c.IsStatement() {
-				v.results.Note(c.Kind, v.stream.nameOf(c.Object.Database, c.Object.Table))
-			}
-			return false
-		})
+		_, err = server.FindChange(ctx, from, now, v.noteEarlier)
 	}
 	if problem, _ := errors.AsType[feed.Problem](err); problem.State == feed.BinlogsUnreadable || err == nil && now.Position.Compare(position) < 0 {
 		v.results.Restart()
@@ -190,6 +168,16 @@ func (v *verifier) catchUp(ctx context.Context) error {
 	}
 	v.caughtUp.Store(err == nil)
 	return err
+}
+
+// noteEarlier does not have the text of a statement, which would show how far a change of rows reaches.
+func (v *verifier) noteEarlier(c outside.Change) (stop bool) {
+	if c.DDL {
+		v.results.Note(c.Kind, v.stream.nameOf(c.Object.Database, c.Object.Table))
+	} else if outside.ChangesRows(c.Kind) {
+		v.results.Restart()
+	}
+	return false
 }
 
 // confirm is called when the cluster has all transactions of the fenced source. It gives small tables a moment.

@@ -83,9 +83,13 @@ func tableBlockers(s Source, c Cluster) (f findings) {
 	_, size := s.tables(func(Table) bool { return true })
 	needed := size + size/5 + overhead
 	f.addIf(needed > c.VolumeBytes, "the source has %d MiB of tables; set spec.storage.size to at least %dGi", size>>20, needed>>30+1)
-	foreign, _ := s.tables(func(t Table) bool {
-		return !slices.Contains([]string{"InnoDB", "MyISAM", "MEMORY", "CSV", "ARCHIVE"}, t.Engine)
-	})
+	return append(f, EngineBlockers(s.Tables)...)
+}
+
+// EngineBlockers returns why the engines of some tables prevent their copy.
+func EngineBlockers(list []Table) []string {
+	s, f := Source{Tables: list}, findings{}
+	foreign, _ := s.tables(func(t Table) bool { return !t.Replaceable() })
 	f.addFor(foreign, "tables are damaged, or have an engine that InnoDB cannot replace (%s); "+
 		"import from a replica that has them in InnoDB or omits them, or import a dump")
 	if locked, bytes := s.tables(func(t Table) bool { return !t.Transactional() }); bytes > maxLocked {

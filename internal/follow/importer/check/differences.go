@@ -33,7 +33,7 @@ func (d Difference) AcceptedBy(list []string) bool {
 
 // Differences returns those that follow from the source's time zones and XA transactions.
 func Differences(s Source, c Cluster) []Difference {
-	return append(zoneDifferences(s, c), s.XA.Differences()...)
+	return slices.Concat(zoneDifferences(s, c), SessionZones(s.ZonedColumns), s.XA.Differences())
 }
 
 // Review returns a warning for the differences that the user has accepted, and a blocker for the others.

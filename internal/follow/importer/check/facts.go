@@ -4,6 +4,7 @@ package check
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -59,6 +60,11 @@ func (t Table) String() string { return identifier.Quote(t.Database, t.Name) }
 
 // Transactional reports whether a snapshot covers the table.
 func (t Table) Transactional() bool { return t.Engine == "InnoDB" }
+
+// Replaceable reports whether the table holds its own rows, as one in InnoDB does.
+func (t Table) Replaceable() bool {
+	return slices.Contains([]string{"InnoDB", "MyISAM", "MEMORY", "CSV", "ARCHIVE"}, t.Engine)
+}
 
 // Cluster describes the cluster that imports.
 type Cluster struct {

@@ -40,7 +40,7 @@ func TestFindingsAboutTheZoneEndOnceTheyAreFollowed(t *testing.T) {
 			t.Errorf("for %s, the findings are %s", name, got)
 		}
 		c.Config = map[string]string{mycnf.TimeZone: name}
-		if got := fmt.Sprint(Differences(s, c), settingWarnings(s, c)); got != "[] []" {
+		if got := fmt.Sprint(zoneDifferences(s, c), settingWarnings(s, c)); got != "[] []" {
 			t.Errorf("with %s, the findings are %s", name, got)
 		}
 	}

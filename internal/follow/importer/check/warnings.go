@@ -25,6 +25,7 @@ func Warnings(s Source, c Cluster) []string {
 	f.addFor(encrypted, "encrypted tables are stored without encryption (%s); use a StorageClass that encrypts volumes")
 	f.addIf(!MayFence(s.Grants), "the account cannot make the source read-only, so the cutover waits until you set read_only there")
 	f.addIf(s.Replicates, "the source is a replica; before the cutover, follow its primary or end its replication")
+	f.addIf(s.Version.Major == 5, "there is no way back after the cutover, because MySQL 5.7 cannot replicate from a later series")
 	f.addIf(s.Variables["sync_binlog"] != "1", "a crash of the source's host can lose binlog events; set sync_binlog=1, or verify again after one")
 	f.addIf(s.EnabledEvents && !s.On("event_scheduler"), "the source's event scheduler is off, so its events are imported disabled")
 	f.addIf(!slices.Contains(s.Databases, c.Database),
@@ -34,8 +35,6 @@ func Warnings(s Source, c Cluster) []string {
 		f.addIf(len(s.PlainClients) == 0 && !s.On("require_secure_transport"),
 			"unlike the source, the cluster requires TLS; if a client cannot use it, set spec.tls.required to false")
 	}
-	f.addFor(zonedNames(s), "generated columns depend on the session's time zone, and MySQL computes them again (%s); they may differ "+
-		"on the primary or on a replica if any client writes with another time_zone than the default")
 	f.addIf(missingZone(s, c) != "", "the cluster has another default time zone; until that is corrected, add no generated column "+
 		"that uses a TIMESTAMP, because replicas and restores may compute other values")
 	return slices.Concat(f, settingWarnings(s, c), s.XA.warnings(), accountWarnings(s))

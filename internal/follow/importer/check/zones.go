@@ -62,7 +62,7 @@ func zoneDifferences(s Source, c Cluster) []Difference {
 		for _, column := range s.ZonedColumns {
 			list = append(list, Difference{
 				Object: column,
-				Cause:  "replicas and restores may compute other values, because a binlog does not state the time zone of every transaction",
+				Cause:  "its values may differ and an index on it may become corrupt, because MySQL computes them in the cluster's default time zone",
 				Remedy: fmt.Sprintf("set %s: %q in spec.mysql.config", mycnf.TimeZone, want),
 			})
 		}
@@ -84,9 +84,23 @@ func inexactZone(variable string, samples timezone.Samples, name string) []Diffe
 	}}
 }
 
-func zonedNames(s Source) (names []string) {
-	for _, column := range s.ZonedColumns {
-		names = append(names, identifier.Quote(column...))
+// SessionTimeZone is the name of the difference that SessionZones returns.
+const SessionTimeZone = "session_time_zone"
+
+// SessionZones takes the generated columns that depend on the time zone. They share one name, so that a user who
+// accepts the risk still has them compared and repaired.
+func SessionZones(columns [][]string) []Difference {
+	if len(columns) == 0 {
+		return nil
 	}
-	return names
+	names := make([]string, len(columns))
+	for i, column := range columns {
+		names[i] = identifier.Quote(column...)
+	}
+	return []Difference{{
+		Object: []string{SessionTimeZone},
+		Cause: "if a client writes with another time_zone than the default, generated columns (" + abridge(names) + ") may differ on " +
+			"replicas and after their last comparison, because MySQL does not log the zone of every transaction",
+		Remedy: "stop the writes and restore a logical backup of the source instead",
+	}}
 }

@@ -15,7 +15,7 @@ const refuseMixed = "SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = " +
 	"'one statement on the source has changed both an imported table and one in mysql or sys'"
 
 // isAdministration reports whether a statement concerns only accounts, which the cutover copies, or the source's own
-// caches, keys, plugins and files. None of these statements can change a row or a definition of an imported database.
+// caches, keys, plugins and files. Only REPAIR TABLE can change imported rows, which are then compared again.
 func isAdministration(q binlog.Query) bool {
 	l := lexer.New(q.Text, q.Mode)
 	switch verb, noun := l.NextSQL(), l.NextSQL(); {

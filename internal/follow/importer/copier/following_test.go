@@ -142,9 +142,11 @@ func TestImportNeitherGuessesNorSkips(t *testing.T) {
 		Bin: mysqld.Bin(t), Privileges: legacy.MinimalPrivileges, Env: []string{"TZ=AAA-1BBB,M2.1.0,M11.1.0"},
 		Flags: []string{"--block-encryption-mode=aes-256-ecb", "--innodb-ft-min-token-size=2", "--binlog-checksum=NONE"},
 	}))
-	r.source.Exec(t, marksDDL+"XA START 'x'; XA END 'x'; XA ROLLBACK 'x'")
+	r.source.Exec(t, marksDDL+"XA START 'x'; XA END 'x'; XA ROLLBACK 'x'; CREATE TABLE shop.visits (at TIMESTAMP, day DATE AS (at) STORED)")
+	r.task.Import.AcceptDifferences = nil
 	found := r.run(t, task.KindImportCheck)
-	expectText(t, found.Blockers, `"system_time_zone"`, `"xa_transactions"`, "XA_RECOVER_ADMIN")
+	r.source.Exec(t, "DROP TABLE shop.visits")
+	expectText(t, found.Blockers, `"session_time_zone"`, "`visits`.`day`", `"system_time_zone"`, `"xa_transactions"`, "XA_RECOVER_ADMIN")
 	expectText(t, found.Warnings, `set block_encryption_mode: "aes-256-ecb", default_time_zone: `, `, innodb_ft_min_token_size: "2" in`)
 	r.task.Import.AcceptDifferences = []string{"system_time_zone", "xa_transactions"}
 	expectText(t, r.run(t, task.KindImportCopy).Warnings, `accepted for "system_time_zone"`)

@@ -57,6 +57,8 @@ func importGenerated(t *testing.T, b *copytest.Batch, method string, o legacy.Op
 	g.catchUp(t)
 	g.awaitVerified(t)
 	g.cutOver(t)
+	// This one does not excuse a difference, because the cutover compares its columns again.
+	g.copied.Reports = slices.DeleteFunc(g.copied.Reports, func(text string) bool { return strings.Contains(text, check.SessionTimeZone) })
 	b.Check(t, g.copied)
 }
 

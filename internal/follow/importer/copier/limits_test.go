@@ -25,7 +25,7 @@ func TestLogicalCopyIsExactExceptForAcceptedColumns(t *testing.T) {
 	expectText(t, r.run(t, task.KindImportCopy).Blockers, `"shop.odd.j"`, "because MySQL", "acceptDifferences")
 
 	r = newRig(t, s)
-	r.task.Import.Method, r.task.Import.AcceptDifferences = check.Logical, []string{"shop.odd.j"}
+	r.task.Import.Method, r.task.Import.AcceptDifferences = check.Logical, []string{"shop.odd.j", check.SessionTimeZone}
 	found := r.run(t, task.KindImportCopy)
 	if expectText(t, found.Warnings, `accepted for "shop.odd.j"`); len(found.Blockers) > 0 {
 		t.Fatal(found.Blockers)

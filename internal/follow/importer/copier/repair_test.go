@@ -86,6 +86,8 @@ func TestImportRepairsWhatDiffers(t *testing.T) {
 	r.source.Exec(t, "DELETE FROM shop.parent WHERE id = 3") // it must cascade between the new tables
 	expectText(t, r.settles(t), "`parent` the values", "`plain` the definition", "`keyless` the definition", "`added`.`t` the cluster lacks",
 		"table `shop`.`gone`", "view `shop`.`a`", "event `shop`.`later`", "triggers of `shop`.`ledger`", "procedure `shop`.`greet`")
+	expectValue(t, r.primary(), `SELECT GROUP_CONCAT(DATA_TYPE, COLUMN_KEY ORDER BY TABLE_NAME) FROM information_schema.COLUMNS
+		WHERE TABLE_SCHEMA = 'shop' AND COLUMN_NAME = 'n'`, "intUNI,int")
 	expectValue(t, r.primary(), "CALL shop.greet()", `new\`)
 	expectValue(t, r.primary(), "SELECT @@super_read_only", "1")
 	expectText(t, r.step(t, mysqlv1.ImportFencing).Final.Local, feed.InsertedPrefix)
@@ -166,6 +168,6 @@ func TestImportLearnsALabelBeforeTheCutover(t *testing.T) {
 	r.source.Exec(t, "INSERT INTO shop.t VALUES (1, '👍')")
 	r.request.WantsCutover = true
 	r.sync(t, func(report control.Report) bool { return report.Verification.CompletionTime != nil })
-	r.step(t, mysqlv1.ImportFencing)
+	expectText(t, r.step(t, mysqlv1.ImportFencing).Done, "true")
 	expectValue(t, r.primary(), "SELECT mood FROM shop.t", "👍")
 }

@@ -21,6 +21,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/agent"
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
@@ -76,7 +77,7 @@ func newRig(t *testing.T, from *legacy.Server) *rig {
 		External: &task.External{Host: from.Host, Port: from.Port, PasswordFile: dir + "/password", SSLMode: "PREFERRED"},
 		Import: &task.Import{
 			UserFile: dir + "/username", ImporterPasswordFile: dir + "/other", VolumeBytes: 1 << 40,
-			Config: map[string]string{"mysql_native_password": "ON"},
+			Config: map[string]string{"mysql_native_password": "ON"}, AcceptDifferences: []string{check.SessionTimeZone},
 		},
 		Restore: &task.Restore{Port: mysqld.FreePort(t), OwnerPasswordFile: dir + "/other"},
 	}

@@ -74,7 +74,7 @@ func (j *job) refuse(object string, err error) error {
 	}
 	switch {
 	case tables.IsError(err, syntax):
-		remedy += ": quote words that are now reserved, such as rank, and replace removed syntax, such as GROUP BY ... DESC"
+		remedy += ": quote words that are now reserved, such as rank, and replace removed syntax, such as GROUP BY ... DESC, SQL_CACHE and PASSWORD()"
 	case tables.IsError(err, autoColumn):
 		remedy = "InnoDB cannot number rows within groups; let the application assign these numbers, and import from a " +
 			"replica that has the table without AUTO_INCREMENT"

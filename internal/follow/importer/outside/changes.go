@@ -6,7 +6,6 @@ import (
 	"context"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/backup/history"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
@@ -23,11 +22,8 @@ type Change struct {
 	Replicated bool
 }
 
-// IsStatement is false for a row event.
-func (c Change) IsStatement() bool { return strings.Contains(c.Kind, " ") }
-
 func (c Change) String() string {
-	return c.Kind + " " + strings.TrimSuffix(c.Object.String(), ".``")
+	return strings.TrimSuffix(c.Kind+" "+strings.TrimSuffix(c.Object.String(), ".``"), " ``")
 }
 
 // FindChange returns the first change between two points that matches, or nil.
@@ -54,13 +50,9 @@ type changeSearch struct {
 }
 
 func (s *changeSearch) Statement(query binlog.Query) {
-	// MySQL 5.7 logs this when a session with a temporary table ends.
-	if strings.HasPrefix(query.Text, "DROP /*!40005 TEMPORARY") || strings.HasPrefix(query.Text, "DROP TEMPORARY") {
-		return
-	}
-	kind, objects := history.Describe(query)
-	for _, o := range objects {
-		s.examine(Change{Kind: kind, Object: tables.Name{Database: o.Database, Table: o.Name}, DDL: !strings.HasSuffix(kind, " statement")})
+	kind, names := Describe(query)
+	for _, name := range names {
+		s.examine(Change{Kind: kind, Object: name, DDL: !ChangesRows(kind)})
 	}
 }
 

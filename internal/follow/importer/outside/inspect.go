@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
@@ -128,7 +129,7 @@ func (s *Server) inspectObjects(ctx context.Context, f *check.Source) error {
 	f.Tables, further[1] = s.Tables(ctx)
 	f.Accounts, further[2] = s.Accounts(ctx)
 	f.Clocks, further[3] = s.Clocks(ctx)
-	f.ZonedColumns, further[4] = s.zonedColumns(ctx)
+	f.ZonedColumns, further[4] = inexact.ZonedColumns(ctx, s.DB)
 	f.XA, further[5] = s.XA(ctx)
 	return errors.Join(append(errs, further[:]...)...)
 }

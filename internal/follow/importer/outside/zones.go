@@ -6,10 +6,8 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
 )
@@ -56,23 +54,4 @@ func (s *Server) sample(ctx context.Context, zone string) (samples timezone.Samp
 		}
 	}
 	return samples, nil
-}
-
-// zonedColumns returns the generated columns whose values may depend on the session's time zone.
-func (s *Server) zonedColumns(ctx context.Context) (columns [][]string, _ error) {
-	rows, err := tables.Query(ctx, s.DB, `SELECT TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME, DATA_TYPE, GENERATION_EXPRESSION
-		FROM information_schema.COLUMNS WHERE (DATA_TYPE = 'timestamp' OR GENERATION_EXPRESSION <> '') AND TABLE_SCHEMA`+UserSchemas)
-	timestamps := map[[2]string][]string{}
-	for _, row := range rows {
-		if row[3] == "timestamp" {
-			timestamps[[2]string(row)] = append(timestamps[[2]string(row)], identifier.Quote(strings.ToLower(row[2])))
-		}
-	}
-	for _, row := range rows {
-		uses := func(text string) bool { return strings.Contains(strings.ToLower(row[4]), text) }
-		if row[4] != "" && (row[3] == "timestamp" || uses("from_unixtime(") || slices.ContainsFunc(timestamps[[2]string(row)], uses)) {
-			columns = append(columns, row[:3])
-		}
-	}
-	return columns, err
 }

@@ -140,11 +140,16 @@ func (r *Repairer) pin(ctx context.Context, since outside.Point, m *moment) erro
 
 // isOutdatedBy lets the statements pass that applications repeat all the time.
 func (m *moment) isOutdatedBy(c outside.Change, existing map[content.Key]content.Object) bool {
+	locked := slices.ContainsFunc(m.locked, func(t check.Table) bool { return strings.EqualFold(t.String(), c.Object.String()) })
 	switch c.Kind {
 	case "CREATE TABLE":
 		return existing[content.Key{Kind: content.KindTable, Name: c.Object}].Kind == ""
+	case "CREATE DATABASE":
+		return existing[content.Key{Kind: content.KindDatabase, Name: c.Object}].Kind == ""
+	case "DROP TABLE":
+		return locked || slices.ContainsFunc(m.source, func(o content.Object) bool { return strings.EqualFold(o.Name.String(), c.Object.String()) })
 	case "TRUNCATE TABLE":
-		return slices.ContainsFunc(m.locked, func(t check.Table) bool { return strings.EqualFold(t.String(), c.Object.String()) })
+		return locked
 	}
 	return c.DDL
 }

@@ -7,6 +7,8 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
@@ -16,6 +18,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
+// maxLockTime bounds the repair of a table that is not in InnoDB.
+const maxLockTime = 2 * time.Minute
+
 // Joined returns some tables, and those that foreign keys on either server connect with them.
 func (r *Repairer) Joined(ctx context.Context, names []tables.Name) ([]tables.Name, error) {
 	return outside.Joined(ctx, names, r.Source.DB, r.Primary())
@@ -23,14 +28,23 @@ func (r *Repairer) Joined(ctx context.Context, names []tables.Name) ([]tables.Na
 
 // Tables replaces some tables and those that are Joined to them, or removes them if the source has none. It calls
 // replaced before the feed continues. After an error, the cluster has all old tables or all new ones, but may lack
-// their triggers.
+// their triggers. A table that is not in InnoDB is replaced alone, because its writers wait meanwhile.
 func (r *Repairer) Tables(ctx context.Context, names []tables.Name, replaced func([]tables.Name)) error {
 	since, err := r.Source.Point(ctx, r.Source.DB)
 	if err := errors.Join(r.Obstacle(), err); err != nil {
 		return err
 	}
-	group, errKeys := r.Joined(ctx, names)
 	all, errTables := r.Source.Tables(ctx)
+	if locked := slices.DeleteFunc(outside.Select(all, names), check.Table.Transactional); len(locked) > 0 {
+		if blockers := check.EngineBlockers(locked[:1]); len(blockers) > 0 {
+			return RefusedError{blockers[0]}
+		}
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, maxLockTime)
+		defer cancel()
+		names = []tables.Name{outside.NameOf(locked[0])}
+	}
+	group, errKeys := r.Joined(ctx, names)
 	if err := errors.Join(errKeys, errTables); err != nil {
 		return err
 	}
@@ -53,6 +67,13 @@ func (r *Repairer) Tables(ctx context.Context, names []tables.Name, replaced fun
 }
 
 func (m *moment) stage(ctx context.Context, s swap) error {
+	xa, err := m.Source.XA(ctx)
+	if err != nil {
+		return err
+	}
+	if err := m.accept(xa.Differences()...); err != nil {
+		return err
+	}
 	if err := m.exec(ctx, s.createDatabases()...); err != nil {
 		return err
 	}

@@ -53,14 +53,14 @@ func (r *Results) Stored(stored *mysqlv1.ImportVerification) {
 	})
 }
 
-// OmitsRows reports whether the feed must leave out the row events of a table.
+// OmitsRows reports whether the feed must omit the row events of a table.
 func (r *Results) OmitsRows(table tables.Name) bool {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	return r.omitted[table]
 }
 
-// OmitsStatement reports whether the feed must leave out a statement. Its other objects are then omitted too; after a
+// OmitsStatement reports whether the feed must omit a statement. Its other objects are then omitted too; after a
 // restart, the statement itself voids their verification.
 func (r *Results) OmitsStatement(id binlog.GTID, objects []tables.Name) bool {
 	r.mu.Lock()

@@ -87,7 +87,6 @@ func (r *Results) NotedUpTo(position binlog.Position) {
 }
 
 // Note takes a statement of the source. Unlike row events, a statement can have another result in the cluster.
-// Applications repeat TRUNCATE TABLE and CREATE TABLE IF NOT EXISTS, which cannot.
 func (r *Results) Note(kind string, object tables.Name) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
@@ -95,7 +94,7 @@ func (r *Results) Note(kind string, object tables.Name) {
 	switch {
 	case !utf8.ValidString(object.String()): // the name is in the client's character set
 		r.restart()
-	case omitted, kind == "TRUNCATE TABLE", kind == "CREATE TABLE" && r.known[object]:
+	case omitted, r.isHarmless(kind, object):
 		return
 	case kind == "DROP TABLE":
 		delete(r.known, object)
@@ -106,6 +105,23 @@ func (r *Results) Note(kind string, object tables.Name) {
 		r.void(object)
 	}
 	r.state.CompletionTime, r.anyAltered = nil, true
+}
+
+// isHarmless finds the statements that applications repeat, and that have the same result in the cluster, or none.
+func (r *Results) isHarmless(kind string, object tables.Name) bool {
+	switch kind {
+	case "CREATE TABLE":
+		return r.known[object]
+	case "DROP TABLE":
+		return r.known != nil && !r.known[object] && !slices.Contains(r.state.Pending, object.String())
+	case "CREATE DATABASE":
+		for name := range r.known {
+			if name.Database == object.Database {
+				return true
+			}
+		}
+	}
+	return kind == "TRUNCATE TABLE"
 }
 
 var changesTable = regexp.MustCompile(` (TABLE|INDEX|statement)`)

@@ -135,3 +135,12 @@ func TestNothingIsOmittedBeforeTheStatusSaysSo(t *testing.T) {
 		t.Error("the XA statement is not the one that is omitted")
 	}
 }
+
+func TestStatementsWithoutAnEffectVoidNothing(t *testing.T) {
+	r := verified(t, "b")
+	for kind, name := range map[string]string{"DROP TABLE": "absent", "CREATE TABLE": "b", "CREATE DATABASE": ""} {
+		if r.Note(kind, table(name)); r.State().CompletionTime == nil {
+			t.Fatalf("%s has voided the verification", kind)
+		}
+	}
+}

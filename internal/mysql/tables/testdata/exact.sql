@@ -46,6 +46,16 @@ INSERT INTO zoned (id, ts, seconds) VALUES (6, '1969-12-31 20:30:01', 0);
 SET time_zone = '+00:07';
 CREATE TABLE odd_zone (id INT PRIMARY KEY, ts TIMESTAMP NULL, clock TIME AS (TIME(ts)) STORED);
 INSERT INTO odd_zone (id, ts) VALUES (1, '2024-03-01 02:00:00');
+SET time_zone = '+05:00';
+CREATE TABLE checked (at TIMESTAMP NULL, j JSON, CHECK (HOUR(at) = 2));
+INSERT INTO checked VALUES ('2024-03-01 02:00:00', JSON_ARRAY(TIME'31:00:00', TIME'40:00:00', TIME'100:00:00', TIME'-838:02:03.5'));
+SET lc_time_names = 'de_DE';
+CREATE TABLE odd_locale (day DATE PRIMARY KEY, month VARCHAR(20) AS (MONTHNAME(day)) STORED);
+INSERT INTO odd_locale (day) VALUES ('2024-05-01');
+SET lc_time_names = DEFAULT;
+CREATE TABLE quotients (n INT, d DECIMAL(9, 2) AS (n / 7) STORED, i INT AS (n / 2) STORED, f FLOAT AS (n / 7e0) STORED,
+  m DOUBLE(9, 2) AS (n / 7e0) STORED);
+INSERT INTO quotients (n) VALUES (1), (-5), (NULL);
 
 CREATE TABLE keyless (id INT, KEY (id));
 INSERT INTO keyless SELECT CRC32(CONCAT(a.id, b.id)) >> 1 FROM documents a, (SELECT id FROM documents LIMIT 20) b;

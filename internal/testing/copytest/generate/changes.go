@@ -52,7 +52,8 @@ func (g *generator) transact(t *table) {
 
 // prepare writes an XA transaction, and returns the statement that ends it.
 func (g *generator) prepare(t *table) (decision string) {
-	xid := "'" + g.nextID() + "'" + pick(g, "", ", X'00FF27', 7")
+	// All have one format ID. With several, any start of MySQL can roll some of them back.
+	xid := "'" + g.nextID() + "'" + pick(g, ", '', 7", ", X'00FF27', 7")
 	decision = "XA COMMIT "
 	g.addf("XA START %s", xid)
 	if g.update(t); g.oneIn(4) {

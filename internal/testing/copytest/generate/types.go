@@ -97,7 +97,7 @@ func (g *generator) document(depth int) string {
 	case depth > 0:
 		return fmt.Sprintf("JSON_OBJECT('a', %s, %s, %s)", g.document(0), encoded(pick(g, "b c", "*", "é'", emoji)), g.document(depth-1))
 	case g.has(JSONTypes) && g.oneIn(2):
-		return "CAST(" + pick(g, "1.50", "CAST(7 AS DECIMAL)", "12345678901234567890.123456789", "DATE '2024-02-29'", "TIME '-01:02:03.5'",
+		return "CAST(" + pick(g, "1.50", "CAST(7 AS DECIMAL)", "12345678901234567890.123456789", "DATE '2024-02-29'", "TIME '-838:02:03.5'",
 			"TIMESTAMP '2024-03-01 02:00:00'", "CAST(5 AS UNSIGNED)", "4294967296", "2e0", "1e15", "JSON_EXTRACT(JSON_ARRAY(X'00FF'), '$[0]')",
 			strconv.FormatFloat(math.Ldexp(g.Float64(), g.IntN(200)-100), 'e', -1, 64)) + " AS JSON)"
 	}
