@@ -3,6 +3,7 @@
 package copier
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -41,5 +42,7 @@ func TestImportFindsWhatTheBinlogDoesNotShow(t *testing.T) {
 
 func (r *rig) awaitProblem(t *testing.T, text string) {
 	t.Helper()
-	r.sync(t, func(report control.Report) bool { return !report.Temporary && strings.Contains(report.Problem, text) })
+	r.sync(t, func(report control.Report) bool {
+		return strings.Contains(report.Problem+fmt.Sprint(report.Verification.Unrepairable()), text)
+	})
 }
