@@ -50,12 +50,21 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 	rows, err := externalRows(ctx, *server, as.password, manifest.MySQLVersion)
 	if err == nil {
 		defer rows.close()
+		manifest.Warnings = uncommittedWarning(ctx, rows)
 	} else {
 		manifest.Warnings = append(manifest.Warnings, "only mysqldump can read this server, which rounds FLOAT values, drops the types "+
 			"in JSON documents, and replaces 4-byte characters in labels and defaults: "+err.Error())
 	}
 	err = r.dump(ctx, upload, &manifest, as, dumpContent{options: []string{"--no-tablespaces"}, databases: databases, rows: rows})
 	return manifest, err
+}
+
+// uncommittedWarning does not need the privilege to list XA transactions, because no binlog continues this dump.
+func uncommittedWarning(ctx context.Context, rows *rowSource) []string {
+	if xids, _ := listPrepared(ctx, rows.conn); len(xids) > 0 {
+		return []string{"the XA transactions " + someOf(xids) + " were prepared but not committed, so the backup lacks their changes"}
+	}
+	return nil
 }
 
 // externalRows begins a snapshot. The driver has fewer ciphers and authentication plugins than mysqldump.

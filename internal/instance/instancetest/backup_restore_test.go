@@ -272,7 +272,8 @@ func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 		`CREATE USER dump IDENTIFIED BY 'p"a s''s\\$(id)#'; GRANT SELECT, SHOW VIEW, TRIGGER, EVENT, SHOW_ROUTINE ON *.* TO dump`)
 	external.Query(t, "SET NAMES utf8mb4; CREATE USER author; GRANT ALL ON *.* TO author;\nUSE `"+name+"`;\n"+
 		`CREATE DEFINER = author FUNCTION unit() RETURNS INT DETERMINISTIC RETURN 1;
-		CREATE DEFINER = author VIEW b AS SELECT id + unit() AS summed FROM t; CREATE DEFINER = author VIEW a AS SELECT summed FROM b`)
+		CREATE DEFINER = author VIEW b AS SELECT id + unit() AS summed FROM t; CREATE DEFINER = author VIEW a AS SELECT summed FROM b;
+		GRANT XA_RECOVER_ADMIN ON *.* TO dump; CREATE TABLE x (id INT); XA START 'x'; INSERT INTO x VALUES (1); XA END 'x'; XA PREPARE 'x'`)
 
 	k := w.tasks()
 	k.base.Source, k.base.Timeline.ID = task.ExternalSource("legacy"), task.ExternalTimeline
@@ -292,6 +293,9 @@ func TestBackupOfAnExternalServerKeepsNamesAndMyISAMRows(t *testing.T) {
 	}
 	if got := last.Backup; len(got.Deleted) != 1 || got.Deleted[0] != "a" || got.Copies != 2 {
 		t.Errorf("the third backup: %+v; want two copies and the first backup deleted", got)
+	}
+	if got := strings.Join(last.Backup.Warnings, "; "); !strings.Contains(got, "X'78',X'',1") {
+		t.Errorf("the warnings are %q, without the prepared transaction", got)
 	}
 	dump.Backup.ID, dump.External.Database = "d", "absent"
 	if got := k.run(dump); !strings.Contains(got.Error, "Unknown database") {

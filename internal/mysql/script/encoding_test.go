@@ -4,10 +4,13 @@ package script
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/innodb"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sqlinput"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
@@ -35,5 +38,13 @@ func storesTextExactlyOrNotAtAll(t *testing.T, server *mysqld.Server) {
 		if stored != c.stored || (err == nil) != (c.failure == "") || !strings.Contains(fmt.Sprint(err), c.failure) {
 			t.Errorf("%q stored %q with %v; want %q with %q", c.script, stored, err, c.stored, c.failure)
 		}
+	}
+}
+
+func TestNameOfManyPartsIsRefusedBeforeItsEnd(t *testing.T) {
+	input := strings.NewReader("CREATE TABLE " + strings.Repeat("a.", 8e6) + "a (id INT)")
+	_, err := io.Copy(io.Discard, innodb.NewConverter(sqlinput.NewReader(input, sqlinput.Session{}), ""))
+	if err == nil || input.Len() < 15e6 {
+		t.Errorf("got %v with %d bytes left", err, input.Len())
 	}
 }
