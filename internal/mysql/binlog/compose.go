@@ -70,9 +70,13 @@ func (s Session) fields() []byte {
 func (s *Sender) Compose(id GTID, statement Composed, now time.Time) error {
 	const hasStatements, logicalClock = 1, 2
 	number := binary.LittleEndian.AppendUint64(nil, uint64(id.Number)) //nolint:gosec // positive
+	// An applier silently drops the CHECK constraints of a transaction that does not state at least this version. The
+	// clock, the commit time and the length precede it.
+	const withChecks, unstated = 80016, 16 + 7 + 1
+	origin := binary.LittleEndian.AppendUint32(make([]byte, unstated), withChecks)
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	s.compose(eventGTID, now, []byte{hasStatements}, id.UUID[:], number, []byte{logicalClock}, make([]byte, 16))
+	s.compose(eventGTID, now, []byte{hasStatements}, id.UUID[:], number, []byte{logicalClock}, origin)
 	fields := statement.fields()
 	if statement.ChangesRows {
 		s.compose(eventQuery, now, fields, []byte("BEGIN"))

@@ -45,6 +45,8 @@ func (t Table) Difference(copied Table) string {
 	switch {
 	case t.collations != copied.collations:
 		return "the columns or the collations differ"
+	case len(t.Definition.Checks) != len(copied.Definition.Checks):
+		return "the CHECK constraints differ"
 	case t.Sum.Rows != copied.Sum.Rows:
 		return fmt.Sprintf("the source has %d rows, and the cluster %d", t.Sum.Rows, copied.Sum.Rows)
 	case !t.Sum.SameValues(copied.Sum):

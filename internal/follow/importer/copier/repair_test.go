@@ -20,7 +20,7 @@ const repairSchema = `SET NAMES utf8mb4; CREATE DATABASE shop; CREATE DATABASE o
 	CREATE TABLE parent (id INT PRIMARY KEY, name VARCHAR(9) CHARSET utf8mb4, doc JSON, big MEDIUMBLOB, at TIMESTAMP NULL,
 		day DATE AS (DATE(at)) STORED, flag INT AS (ISNULL(name) OR name REGEXP 'x'));
 	CREATE TABLE other.child (id INT PRIMARY KEY, parent INT, FOREIGN KEY (parent) REFERENCES shop.parent (id) ON DELETE CASCADE);
-	CREATE TABLE plain (id INT PRIMARY KEY, n SMALLINT); CREATE TABLE keyless (n INT); CREATE TABLE gone (id INT);
+	CREATE TABLE plain (id INT PRIMARY KEY, n SMALLINT, CHECK (id > 0)); CREATE TABLE keyless (n INT); CREATE TABLE gone (id INT);
 	CREATE TABLE ledger (id SERIAL, writer INT);
 	CREATE TRIGGER stamp BEFORE INSERT ON parent FOR EACH ROW SET NEW.id = NEW.id;
 	INSERT INTO parent (id, name, doc, big, at) VALUES (1, '👍', JSON_OBJECT('at', NOW()), REPEAT(x'005c27ff', 600000), '2024-03-01 02:00:00');
@@ -32,6 +32,7 @@ const repairSchema = `SET NAMES utf8mb4; CREATE DATABASE shop; CREATE DATABASE o
 const repairSummary = `SELECT CONCAT_WS(' ', (SELECT GROUP_CONCAT(CONCAT_WS('/', id, HEX(name), JSON_TYPE(doc->'$.at'), CRC32(big), day) ORDER BY id)
 	FROM shop.parent), (SELECT SUM(id) FROM other.child), (SELECT SUM(n) FROM shop.plain), (SELECT SUM(n) FROM shop.keyless),
 	(SELECT COUNT(*) FROM information_schema.SCHEMATA), (SELECT COUNT(*) FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA = 'shop'),
+	(SELECT COUNT(*) FROM information_schema.TABLE_CONSTRAINTS WHERE TABLE_SCHEMA = 'shop'),
 	(SELECT COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'shop'))`
 
 func startRepairRig(t *testing.T, flags ...string) *rig {
