@@ -44,7 +44,7 @@ func TestHeavyImportCutsOver(t *testing.T) {
 	bin57 := needsMySQL57(t)
 	// The source's buffer pool determines the size of the data, which must also exceed the cluster's.
 	source := startShop(t, legacy.Options{Bin: bin57, Flags: []string{
-		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1",
+		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1", "--max-allowed-packet=64M",
 	}})
 	m := newImport(t, source, "heavy", import84)
 	withVariable("mysql_native_password", "ON")(&m.c.Spec)

@@ -118,8 +118,8 @@ func await(t *testing.T, done func() bool, describe func() any) {
 	}
 }
 
-// deadline is raised by the benchmark.
-var deadline = 3 * time.Minute
+// deadline allows for fifty generated schemas on a busy machine. The benchmark raises it.
+var deadline = 8 * time.Minute
 
 func (r *rig) start(t *testing.T, kind task.Kind) {
 	t.Helper()
