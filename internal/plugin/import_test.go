@@ -172,7 +172,7 @@ func TestImportWaitsForTheResultOfItsRequest(t *testing.T) {
 		{"blockers", createImportLine, healthy(), importer{written: true, changes: []importChange{refused}}, false, "", "- set binlog_format"},
 		{"follow", "import orders --follow --watch", importing(checked), retries, true, "Follow", "1m30s left"},
 		{"timeout", "import orders --watch --timeout 1s", importing(copying), importer{}, false, "", "the import continues"},
-		{"equal", "import orders --verify", importing(), importsWith(equal), true, "", "were equal"},
+		{"equal", "import orders --verify", importing(), importsWith(equal), true, "", "have been found equal"},
 		{"different", "import orders --verify", importing(), importsWith(toDiffering), false, "", "a row differs"},
 	})
 }
