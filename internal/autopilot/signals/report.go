@@ -103,6 +103,8 @@ type Schema struct {
 	Zoned [][]string `json:"zoned,omitempty"`
 	// Escaped has the database and name of routines whose comment a binlog changes.
 	Escaped [][]string `json:"escaped,omitempty"`
+	// XAFormats has the format IDs of XA transactions, if clients use more than one.
+	XAFormats []string `json:"xaFormats,omitempty"`
 }
 
 // Index names an index.
