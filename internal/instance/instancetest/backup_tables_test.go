@@ -4,6 +4,7 @@ package instancetest
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -23,8 +24,10 @@ func TestTableRestoreContinuesAfterAFailover(t *testing.T) {
 			SELECT i, JSON_ARRAY(i / 4, i / 5) FROM r`, first, first+999))
 	}
 	want := app.query(digest)
+	w.script("db-0", "XA START 'x'; DELETE FROM app.documents WHERE id = 1; XA END 'x'; XA PREPARE 'x'")
 	w.equal()
 	k.backup("only", plan.Physical)
+	w.script("db-0", "XA COMMIT 'x'")
 	app.exec("DROP TABLE documents")
 
 	restore := k.base
@@ -55,6 +58,9 @@ func TestTableRestoreContinuesAfterAFailover(t *testing.T) {
 	w.promote("db-1")
 	awaitStatus("the table is restored", func(s task.Status) bool { return s.Tables.Tables == 1 })
 	w.connect("db-1").expect(digest, want)
+	awaitStatus("the prepared transaction is named", func(s task.Status) bool {
+		return s.Restore != nil && strings.Contains(s.Restore.Warning, "X'78',X'',1")
+	})
 
 	restore.Kind, restore.Stores = task.KindTablesCleanup, nil
 	if status := k.run(restore); status.Error != "" || !status.Tables.Published {

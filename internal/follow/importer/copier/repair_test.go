@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
 const repairSchema = `SET NAMES utf8mb4; CREATE DATABASE shop; CREATE DATABASE other; USE shop;
@@ -171,4 +172,18 @@ func TestImportLearnsALabelBeforeTheCutover(t *testing.T) {
 	r.sync(t, func(report control.Report) bool { return report.Verification.CompletionTime != nil })
 	expectText(t, r.step(t, mysqlv1.ImportFencing).Done, "true")
 	expectValue(t, r.primary(), "SELECT mood FROM shop.t", "👍")
+}
+
+func TestRepairDoesNotGuessAboutHiddenXA(t *testing.T) {
+	r := newRig(t, legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Privileges: legacy.MinimalPrivileges}))
+	r.source.Exec(t, "CREATE DATABASE shop; CREATE TABLE shop.t (id INT PRIMARY KEY)")
+	r.task.Import.AcceptDifferences = nil
+	r.run(t, task.KindImportCopy)
+	r.follow(t)
+	expectText(t, r.verify(t), "[]")
+	r.source.Exec(t, "XA START 'x'; XA END 'x'; XA ROLLBACK 'x'; SET sql_log_bin = 0; INSERT INTO shop.t VALUES (1)")
+	expectText(t, r.repairAll(t), "XA_RECOVER_ADMIN")
+	r.source.Exec(t, "GRANT XA_RECOVER_ADMIN ON *.* TO "+legacy.User)
+	expectText(t, r.repairAll(t), "[]")
+	expectValue(t, r.primary(), "SELECT id FROM shop.t", "1")
 }
