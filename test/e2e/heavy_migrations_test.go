@@ -53,6 +53,8 @@ func TestHeavyImportCutsOver(t *testing.T) {
 		"-without", "ddl", "-think", "500ms", "-database", "busy", "-host", net.JoinHostPort(source.Host, strconv.Itoa(source.Port))+","+writeService(m.c))
 	source.Exec(t, "CREATE DATABASE busy; GRANT ALL ON busy.* TO "+shopUser) // the shop has a table orders too
 	w.prepare(t)
+	// This source has no write sets, so only transactions that commit together are applied in parallel.
+	source.Exec(t, "SET GLOBAL binlog_group_commit_sync_delay = 100000")
 	m.underLoad(t, func(*framework.Load) {
 		w.runDuring(t, func() {
 			m.begin(t)

@@ -74,3 +74,19 @@ func TestOnlyASourceWithCachingSHA2IsToldToUseIt(t *testing.T) {
 		}
 	}
 }
+
+func TestSourceWithoutWriteSetsGetsARemedy(t *testing.T) {
+	const name = "binlog_transaction_dependency_tracking"
+	for _, c := range []struct {
+		major     int
+		variables map[string]string
+		want      string
+	}{
+		{5, nil, "sync_delay"}, {8, map[string]string{name: "COMMIT_ORDER"}, "WRITESET"}, {5, map[string]string{name: "WRITESET"}, "[]"}, {8, nil, "[]"},
+	} {
+		s := Source{Version: version.MySQL{Major: c.major}, Variables: c.variables}
+		if got := fmt.Sprint(parallelismWarnings(s)); !strings.Contains(got, c.want) {
+			t.Errorf("%+v gets %s", c, got)
+		}
+	}
+}

@@ -37,7 +37,15 @@ func Warnings(s Source, c Cluster) []string {
 	}
 	f.addIf(missingZone(s, c) != "", "the cluster has another default time zone; until that is corrected, add no generated column "+
 		"that uses a TIMESTAMP, because replicas and restores may compute other values")
-	return slices.Concat(f, settingWarnings(s, c), s.XA.warnings(), accountWarnings(s))
+	return slices.Concat(f, settingWarnings(s, c), parallelismWarnings(s), s.XA.warnings(), accountWarnings(s))
+}
+
+func parallelismWarnings(s Source) (f findings) {
+	const cause = "the cluster can apply few of the source's transactions in parallel; if it does not catch up, %s on the source"
+	tracking, exists := s.Variables["binlog_transaction_dependency_tracking"]
+	f.addIf(tracking == "COMMIT_ORDER", cause, "set transaction_write_set_extraction=XXHASH64 and binlog_transaction_dependency_tracking=WRITESET")
+	f.addIf(!exists && s.Version.Major == 5, cause, "raise binlog_group_commit_sync_delay")
+	return f
 }
 
 func accountWarnings(s Source) (f findings) {
