@@ -80,8 +80,10 @@ func (s *state) whyWait() string {
 // whyUnsettled returns what would make a lagging replica a risk, or "".
 func (s *state) whyUnsettled() string {
 	c := s.cluster
-	if !meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionReady)) ||
-		meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionDegraded)) {
+	if d := meta.FindStatusCondition(c.Status.Conditions, string(mysqlv1.ConditionDegraded)); d != nil && d.Status == metav1.ConditionTrue {
+		return "the cluster is not healthy (" + d.Reason + ")"
+	}
+	if !meta.IsStatusConditionTrue(c.Status.Conditions, string(mysqlv1.ConditionReady)) {
 		return "the cluster is not healthy"
 	}
 	return operation.WaitForPrimary(operation.IndexBuild, c)
