@@ -7,6 +7,7 @@ package e2e
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -95,14 +96,18 @@ func (l loaded) createIndex(t *testing.T) {
 	mergePatch(t, l.c.DeepCopy(), `{"spec":{"autopilot":{"mode":"Auto","window":"10s","indexes":{"databases":["app"],"maxBuildTime":"60s"}}}}`)
 	defer mergePatch(t, l.c.DeepCopy(), `{"spec":{"autopilot":null}}`)
 	p := piloted{t: t, c: l.c}
-	eventually(t, heavyTimeout, func() error {
-		if s := p.status(); len(s.History) == 0 {
-			return fmt.Errorf("there is no result: indexes %+v, recommendations %+v", s.Indexes, s.Recommendations)
+	// If a replica falls behind before the build begins, the autopilot stops and measures again.
+	postponed := func(r mysqlv1.AutopilotRecord) bool { return strings.Contains(r.Message, "the cluster is not healthy") }
+	var results []mysqlv1.AutopilotRecord
+	eventually(t, 2*heavyTimeout, func() error {
+		s := p.status()
+		if results = slices.DeleteFunc(slices.Clone(s.History), postponed); len(results) == 0 {
+			return fmt.Errorf("there is no result: indexes %+v, history %+v, recommendations %+v", s.Indexes, s.History, s.Recommendations)
 		}
 		return nil
 	})
-	if got := p.status().History[0]; got.Result != "Kept" {
-		t.Errorf("the index was not kept: %+v", got)
+	if results[0].Result != "Kept" {
+		t.Errorf("the index was not kept: %+v", results[0])
 	}
 	l.app.expect(t, "SELECT IS_VISIBLE FROM information_schema.STATISTICS WHERE TABLE_NAME = 'customer' AND COLUMN_NAME = 'c_phone'", "YES")
 }

@@ -145,7 +145,7 @@ func archivePast(t *testing.T, c *mysqlv1.MySQLCluster, a app, moment string) {
 	t.Helper()
 	at, err := time.Parse(time.RFC3339, moment)
 	must(t, err)
-	a.write(t, "CREATE TABLE later (id SERIAL PRIMARY KEY)")
+	a.write(t, "DROP TABLE IF EXISTS later; CREATE TABLE later (id SERIAL PRIMARY KEY)")
 	eventually(t, backupTimeout, func() error {
 		a.write(t, "INSERT INTO later VALUES ()")
 		if b := read(t, c).Status.Backup; b == nil || b.RecoverableTo == nil || !b.RecoverableTo.After(at) {
