@@ -47,6 +47,7 @@ func TestHeavyImportCutsOver(t *testing.T) {
 		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1", "--max-allowed-packet=64M",
 	}})
 	m := newImport(t, source, "heavy", import84)
+	m.c.Spec.Replicas = new(int32(2)) // a third applier leaves two cores no time to catch up
 	withVariable("mysql_native_password", "ON")(&m.c.Spec)
 	g := startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),

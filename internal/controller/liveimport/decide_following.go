@@ -19,11 +19,11 @@ func (t transition) followingState() (mysqlv1.Reason, string) {
 	case t.isStalled():
 		return mysqlv1.ReasonImportStalled, r.Problem
 	case len(v.Mismatches) > 0:
-		return describeMismatches(v)
+		return describeMismatches(v, r.LagSeconds)
 	case r.LagSeconds == nil:
 		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, "catching up with the source")
 	case *r.LagSeconds >= control.MaxLag:
-		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, fmt.Sprintf("the cluster is %s behind the source", time.Duration(*r.LagSeconds)*time.Second))
+		return mysqlv1.ReasonBehindSource, cmp.Or(r.Problem, describeLag(*r.LagSeconds))
 	case v.CompletionTime == nil || v.Request != verifyRequest(t.cluster):
 		return mysqlv1.ReasonComparingTables, cmp.Or(r.Problem, describeComparison(v))
 	case r.Problem != "":
@@ -37,12 +37,21 @@ func (t transition) followingState() (mysqlv1.Reason, string) {
 		"the writes, set spec.import.phase to Cutover", v.Tables, except)
 }
 
-func describeMismatches(v *mysqlv1.ImportVerification) (mysqlv1.Reason, string) {
+func describeLag(seconds int64) string {
+	return fmt.Sprintf("the cluster is %s behind the source", time.Duration(seconds)*time.Second)
+}
+
+// describeMismatches includes the lag, because both the copy and its comparison wait for a cluster that is far behind.
+func describeMismatches(v *mysqlv1.ImportVerification, lag *int64) (mysqlv1.Reason, string) {
 	if left := v.Unrepairable(); len(left) > 0 {
 		return mysqlv1.ReasonTablesDiffer, fmt.Sprintf("objects differ from the source's (%d); leave the source's data as it is; %s: %s",
 			len(left), left[0].Table, left[0].Message)
 	}
-	return mysqlv1.ReasonComparingTables, fmt.Sprintf("copying %s again, because %s", v.Mismatches[0].Table, v.Mismatches[0].Message)
+	message := fmt.Sprintf("copying and comparing %s again, because %s", v.Mismatches[0].Table, v.Mismatches[0].Message)
+	if lag != nil && *lag >= control.MaxLag {
+		message += "; " + describeLag(*lag)
+	}
+	return mysqlv1.ReasonComparingTables, message
 }
 
 func describeComparison(v *mysqlv1.ImportVerification) string {

@@ -204,3 +204,10 @@ func TestOnlyAFailedRepairNeedsTheUser(t *testing.T) {
 		t.Errorf("the warnings are %q, want the feed's once", got)
 	}
 }
+
+func TestRepairShowsTheLagThatDelaysIt(t *testing.T) {
+	v := &mysqlv1.ImportVerification{Mismatches: []mysqlv1.ImportMismatch{{Table: "t", Repairing: true}}}
+	if _, message := describeMismatches(v, new(int64(35))); !strings.Contains(message, "35s behind") {
+		t.Errorf("the message is %q", message)
+	}
+}
