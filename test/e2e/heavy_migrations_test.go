@@ -47,7 +47,8 @@ func TestHeavyImportCutsOver(t *testing.T) {
 		"--innodb-buffer-pool-size=256M", "--sync-binlog=1", "--innodb-flush-log-at-trx-commit=1", "--max-allowed-packet=64M",
 	}})
 	m := newImport(t, source, "heavy", import84)
-	m.c.Spec.Replicas = new(int32(2)) // a third applier leaves two cores no time to catch up
+	// A third applier leaves two cores no time to catch up. With Required, the killed primary would resume.
+	m.c.Spec.Replicas, m.c.Spec.Replication.DataDurability = new(int32(2)), mysqlv1.DurabilityPreferred
 	withVariable("mysql_native_password", "ON")(&m.c.Spec)
 	g := startGuard(t, m.c.Namespace)
 	w := newWorkload(t, m.c, env.Application(m.c.Namespace, "workload", shopUser),
