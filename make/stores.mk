@@ -24,4 +24,4 @@ test-stores: $(MINIO) $(AZURITE)/installed $(TOOL_fake-gcs-server) $(TOOL_versit
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; \
 	export KEELSON_MYSQL_BIN="$$mysql" KEELSON_S3_SERVER='$(TOOL_versitygw)' KEELSON_MINIO='$(MINIO)' \
 		KEELSON_AZURITE='$(AZURITE)/node_modules/.bin/azurite-blob' KEELSON_FAKE_GCS='$(TOOL_fake-gcs-server)'; \
-	$(call gotest,stores,.,-count=1 -timeout 30m -tags stores -run '^TestStores' ./internal/backup/objectstore ./internal/instance/instancetest)
+	$(call gotest,stores,.,-count=1 -timeout 30m -tags stores -exec $(ROOT)/hack/loopback-only -run '^TestStores' ./internal/backup/objectstore ./internal/instance/instancetest)

@@ -28,6 +28,8 @@ SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 # others. The tests of cmd/manager run the controllers with their queues.
 RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,client component role server supervisor) \
 	$(addprefix ./internal/,kube/lanes kube/leader follow/feed backup/objectstore follow/importer/agent follow/site/agent follow/site/link)
+# CLOUD_CLIENTS use the libraries of clouds, and are tested without a network.
+CLOUD_CLIENTS := ./internal/backup/objectstore
 UNIT_FLAGS = -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
 # packages_except lists the packages of the main module without archtest and the given ones.
 packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/testing/archtest $(1))")
@@ -40,7 +42,9 @@ export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
 	$(export_servers); $(call gotest,unit,.,$(UNIT_FLAGS) ./internal/instance/instancetest ./internal/controller/mysqlcluster $(call packages_except,$(RACED)))
-	$(export_servers); $(call gotest,unit-race,.,-race $(UNIT_FLAGS) $(RACED))
+	$(export_servers); $(call gotest,unit-race,.,-race $(UNIT_FLAGS) $(filter-out $(CLOUD_CLIENTS),$(RACED)))
+	if hack/loopback-only true; then $(call gotest,unit-stores,.,-race -exec $(ROOT)/hack/loopback-only $(UNIT_FLAGS) $(CLOUD_CLIENTS)); \
+	else echo "NOT RUN: the tests of $(CLOUD_CLIENTS)"; [ -z "$${CI:-}" ]; fi
 	$(call gotest,archtest,.,-count=1 ./internal/testing/archtest)
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/mysql/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 

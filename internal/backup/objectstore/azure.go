@@ -11,28 +11,23 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"net/url"
-	"strconv"
-	"strings"
 	"sync"
 
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/blockblob"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
 	"golang.org/x/sync/errgroup"
 )
 
-const (
-	// azureVersion is the first version of the API that has the Cold tier.
-	azureVersion  = "2021-12-02"
-	azurePageSize = 5000
-)
+const azurePageSize = 5000
 
 // azure is the Blob service API of one container.
 type azure struct {
-	container string
-	// base is the URL of the container.
-	base        string
+	name        string
+	client      *container.Client
 	tier, scope string
 	transport   http.RoundTripper
-	authorize   func(*http.Request) error
 	// identity is nil unless workload identity is used.
 	identity *bearer
 	// bookmarks holds a bookmark for the prefix of each listing that had several pages.
@@ -42,32 +37,22 @@ type azure struct {
 // bookmark is the last page that was read of a listing.
 type bookmark struct{ marker, firstName string }
 
-func newAzure(c Config, container, prefix string) Store {
+func newAzure(c Config, name, prefix string) Store {
 	return &remote[*azure]{
 		prefix: asPrefix(prefix), limits: defaultLimits(), putParts: putBlocks,
-		connector: connector[*azure]{config: c, provider: azureProvider(container)},
+		connector: connector[*azure]{config: c, provider: azureProvider(name)},
 	}
 }
 
-// request returns a request for a blob, or for the container if name is empty.
-func (a *azure) request(method, name string, parameters url.Values) request {
-	address := a.base
-	if name != "" {
-		address += "/" + strings.ReplaceAll(escape(name), "%2F", "/")
+// Do sends the library's requests. It explains a failure itself, because the library's errors span many lines.
+func (a *azure) Do(r *http.Request) (*http.Response, error) {
+	if a.identity != nil {
+		if err := a.identity.authorize(r); err != nil {
+			return nil, classifyTLS(err, azureSecret, keyAzureEndpoint)
+		}
 	}
-	if len(parameters) > 0 {
-		address += "?" + strings.ReplaceAll(parameters.Encode(), "+", "%20")
-	}
-	return request{method: method, url: address, authorize: a.authorize, header: http.Header{
-		"X-Ms-Version": {azureVersion}, "X-Ms-Date": {now().UTC().Format(http.TimeFormat)},
-	}}
-}
-
-// escape encodes all characters that have a meaning anywhere in a URL.
-func escape(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }
-
-func (a *azure) send(ctx context.Context, r request) (*http.Response, error) {
-	response, err := r.send(ctx, a.transport)
+	r.GetBody = nil // see sizedBody
+	response, err := roundTrip(a.transport, r)
 	if e, ok := errors.AsType[statusError](err); ok {
 		a.identity.dropIfRefused(e)
 		return nil, a.classify(e)
@@ -75,30 +60,22 @@ func (a *azure) send(ctx context.Context, r request) (*http.Response, error) {
 	return response, classifyTLS(err, azureSecret, keyAzureEndpoint)
 }
 
-func (a *azure) exec(ctx context.Context, r request) error {
-	response, err := a.send(ctx, r)
-	if err == nil {
-		discard(response)
-	}
-	return err
-}
-
 func (a *azure) classify(e statusError) error {
 	switch e.code {
 	case "BlobNotFound":
 		return ErrNotFound
 	case "ContainerNotFound":
-		return misconfigured("container %q does not exist; create it or correct the storage path: %w", a.container, e)
+		return misconfigured("container %q does not exist; create it or correct the storage path: %w", a.name, e)
 	case "BlobImmutableDueToPolicy", "BlobImmutableDueToLegalHold":
 		return misconfigured("container %q forbids replacing and deleting blobs; protect backups with versioning or "+
-			"soft delete instead: %w", a.container, e)
+			"soft delete instead: %w", a.name, e)
 	case "BlobArchived":
 		return final(fmt.Errorf("the blob is in the Archive tier; rehydrate it: %w", e))
 	}
 	switch {
 	case e.status == http.StatusUnauthorized, e.status == http.StatusForbidden, e.code == "InvalidAuthenticationInfo":
 		return misconfigured("access is denied; check the account and the credentials in the Azure Secret and the "+
-			"account's network rules, and allow listing, reading, writing and deleting in container %q: %w", a.container, e)
+			"account's network rules, and allow listing, reading, writing and deleting in container %q: %w", a.name, e)
 	case e.status == http.StatusBadRequest, e.status == http.StatusNotFound:
 		return misconfigured("the server refuses the request; check the storage path, and %s, %s, %s and %s in the "+
 			"Azure Secret: %w", keyAzureAccount, keyAzureEndpoint, keyAzureTier, keyAzureScope, e)
@@ -107,58 +84,74 @@ func (a *azure) classify(e statusError) error {
 }
 
 func (a *azure) get(ctx context.Context, name string, offset int64) (excerpt, error) {
-	r := a.request(http.MethodGet, name, nil)
-	if offset > 0 {
-		r.header.Set("X-Ms-Range", rangeFrom(offset))
-	}
-	response, err := a.send(ctx, r) //nolint:bodyclose // the caller closes it
-	if err != nil {
+	var response *http.Response
+	options := &blob.DownloadStreamOptions{Range: blob.HTTPRange{Offset: offset}}
+	if _, err := a.client.NewBlobClient(name).DownloadStream(policy.WithCaptureResponse(ctx, &response), options); err != nil {
 		return excerpt{}, err
 	}
 	return excerptOf(response, "ETag"), nil
 }
 
-// write returns a request that sends data to a blob.
-func (a *azure) write(name string, parameters url.Values, body io.Reader, size int64) request {
-	r := a.request(http.MethodPut, name, parameters)
-	r.body, r.size = body, size
-	r.header.Set("X-Ms-Encryption-Scope", a.scope)
-	return r
+// sizedBody is a body that can be read once. The library seeks only to find its size, because it does not retry.
+type sizedBody struct {
+	io.ReadCloser
+
+	size int64
+}
+
+func (b sizedBody) Seek(_ int64, whence int) (int64, error) {
+	if whence == io.SeekEnd {
+		return b.size, nil
+	}
+	return 0, nil
+}
+
+// optional returns nil for the empty text, for which the library would send an empty header or parameter.
+func optional[T ~string](text T) *T {
+	if text == "" {
+		return nil
+	}
+	return &text
+}
+
+func (a *azure) encryption() *blob.CPKScopeInfo {
+	return &blob.CPKScopeInfo{EncryptionScope: optional(a.scope)}
 }
 
 func (a *azure) put(ctx context.Context, name string, body io.Reader, size int64) error {
-	r := a.write(name, nil, body, size)
-	r.header.Set("X-Ms-Blob-Type", "BlockBlob")
-	r.header.Set("X-Ms-Access-Tier", a.tier)
-	return a.exec(ctx, r)
+	options := &blockblob.UploadOptions{Tier: optional(blob.AccessTier(a.tier)), CPKScopeInfo: a.encryption()}
+	_, err := a.client.NewBlockBlobClient(name).Upload(ctx, sizedBody{io.NopCloser(body), size}, options)
+	return err
 }
 
 // putBlocks needs no cleanup: blocks that were not committed are invisible, and Azure deletes them after a week.
 func putBlocks(ctx context.Context, r *remote[*azure], key string, content *io.SectionReader) error {
 	blockSize := max(r.limits.part, (content.Size()+maxParts-1)/maxParts)
 	// The IDs of one blob must have the same length. The random part keeps two writers from mixing their blocks.
-	upload, list := rand.Text(), xml.Header+"<BlockList>"
+	upload := rand.Text()
+	var ids []string
 	group, sending := errgroup.WithContext(ctx)
 	group.SetLimit(parallelParts)
 	for i := int64(0); i*blockSize < content.Size(); i++ {
 		id := base64.StdEncoding.EncodeToString(fmt.Appendf(nil, "%.24s%06d", upload, i))
-		// Latest also matches a committed block, so the commit can be repeated if its response is lost.
-		list += "<Latest>" + id + "</Latest>"
+		ids = append(ids, id)
 		block := io.NewSectionReader(content, i*blockSize, min(blockSize, content.Size()-i*blockSize))
 		group.Go(func() error {
 			return r.upload(sending, fmt.Sprintf("write part %d of %s", i+1, key), block, func(a *azure, body io.Reader) error {
-				return a.exec(sending, a.write(r.prefix+key, url.Values{"comp": {"block"}, "blockid": {id}}, body, block.Size()))
+				options := &blockblob.StageBlockOptions{CPKScopeInfo: a.encryption()}
+				_, err := a.client.NewBlockBlobClient(r.prefix+key).StageBlock(sending, id, sizedBody{io.NopCloser(body), block.Size()}, options)
+				return err
 			})
 		})
 	}
 	if err := group.Wait(); err != nil {
 		return err
 	}
-	list += "</BlockList>"
+	// The list also matches committed blocks, so the commit can be repeated if its response is lost.
 	return r.do(ctx, "complete the upload of "+key, func(a *azure) error {
-		commit := a.write(r.prefix+key, url.Values{"comp": {"blocklist"}}, strings.NewReader(list), int64(len(list)))
-		commit.header.Set("X-Ms-Access-Tier", a.tier)
-		return a.exec(ctx, commit)
+		options := &blockblob.CommitBlockListOptions{Tier: optional(blob.AccessTier(a.tier)), CPKScopeInfo: a.encryption()}
+		_, err := a.client.NewBlockBlobClient(r.prefix+key).CommitBlockList(ctx, ids, options)
+		return err
 	})
 }
 
@@ -180,14 +173,8 @@ func (a *azure) list(ctx context.Context, q query) (page, error) {
 }
 
 func (a *azure) listPage(ctx context.Context, q query) (page, error) {
-	parameters := nonEmpty(map[string]string{
-		"restype": "container", "comp": "list", "prefix": q.prefix, "delimiter": q.delimiter, "marker": q.marker,
-	})
-	if q.limit > 0 && q.after == "" {
-		parameters.Set("maxresults", strconv.Itoa(min(q.limit, azurePageSize)))
-	}
-	response, err := a.send(ctx, a.request(http.MethodGet, "", parameters)) //nolint:bodyclose // readAnswer closes it
-	if err != nil {
+	response, err := a.requestPage(ctx, q) //nolint:bodyclose // readAnswer closes it
+	if response == nil {
 		return page{}, err
 	}
 	var answer struct {
@@ -205,17 +192,35 @@ func (a *azure) listPage(ctx context.Context, q query) (page, error) {
 		return page{}, err
 	}
 	p := page{prefixes: answer.Prefixes, next: answer.NextMarker}
-	for _, blob := range answer.Blobs {
-		if blob.Type != "directory" {
-			p.objects = append(p.objects, Object{Key: blob.Name, Size: blob.Size})
+	for _, b := range answer.Blobs {
+		if b.Type != "directory" {
+			p.objects = append(p.objects, Object{Key: b.Name, Size: b.Size})
 		}
 	}
 	return p, nil
 }
 
+// requestPage returns the response even if the library cannot parse it. The caller parses it in any case, because the
+// library takes any XML document for an empty listing.
+func (a *azure) requestPage(ctx context.Context, q query) (response *http.Response, err error) {
+	var limit *int32
+	if q.limit > 0 && q.after == "" {
+		limit = new(int32(min(q.limit, azurePageSize)))
+	}
+	ctx = policy.WithCaptureResponse(ctx, &response)
+	if q.delimiter == "" {
+		options := &container.ListBlobsFlatOptions{Prefix: optional(q.prefix), Marker: optional(q.marker), MaxResults: limit}
+		_, err = a.client.NewListBlobsFlatPager(options).NextPage(ctx)
+	} else {
+		options := &container.ListBlobsHierarchyOptions{Prefix: optional(q.prefix), Marker: optional(q.marker), MaxResults: limit}
+		_, err = a.client.NewListBlobsHierarchyPager(q.delimiter, options).NextPage(ctx)
+	}
+	return response, err
+}
+
 func (a *azure) remove(ctx context.Context, name string) error {
-	r := a.request(http.MethodDelete, name, nil)
 	// Without this, a blob of which a snapshot was taken could not be deleted.
-	r.header.Set("X-Ms-Delete-Snapshots", "include")
-	return a.exec(ctx, r)
+	options := &blob.DeleteOptions{DeleteSnapshots: new(blob.DeleteSnapshotsOptionTypeInclude)}
+	_, err := a.client.NewBlobClient(name).Delete(ctx, options)
+	return err
 }

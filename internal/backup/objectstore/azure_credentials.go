@@ -4,15 +4,17 @@ package objectstore
 
 import (
 	"cmp"
-	"crypto/hmac"
-	"crypto/sha256"
-	"encoding/base64"
+	"context"
 	"maps"
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
+
+	"github.com/Azure/azure-sdk-for-go/sdk/azcore/policy"
+	"github.com/Azure/azure-sdk-for-go/sdk/azidentity"
+	"github.com/Azure/azure-sdk-for-go/sdk/storage/azblob/container"
+	"golang.org/x/oauth2"
 )
 
 const azureSecret = "Azure Secret"
@@ -35,12 +37,12 @@ const (
 	envAzureAuthority = "AZURE_AUTHORITY_HOST"
 )
 
-func azureProvider(container string) provider[*azure] {
+func azureProvider(name string) provider[*azure] {
 	return provider[*azure]{
 		name: azureSecret,
 		keys: []string{keyAzureAccount, keyAzureKey, keyAzureSAS, keyAzureEndpoint, keyAzureTier, keyAzureScope},
 		connect: func(c Config, s secret, n network) (*azure, error) {
-			a := &azure{container: container, tier: s[keyAzureTier], scope: s[keyAzureScope], transport: n.remote}
+			a := &azure{name: name, tier: s[keyAzureTier], scope: s[keyAzureScope], transport: n.remote}
 			if !slices.Contains([]string{"", "Hot", "Cool", "Cold"}, a.tier) {
 				return nil, misconfigured("set %s in the Azure Secret to Hot, Cool or Cold, which can be read at once", keyAzureTier)
 			}
@@ -48,8 +50,8 @@ func azureProvider(container string) provider[*azure] {
 			if err != nil {
 				return nil, err
 			}
-			a.base = endpoint + "/" + escape(container)
-			return a, a.useCredentials(c, s)
+			a.client, err = a.newClient(endpoint+"/"+escape(name), c, s)
+			return a, err
 		},
 	}
 }
@@ -64,68 +66,47 @@ func azureEndpoint(s secret) (string, error) {
 	return parseServiceURL(cmp.Or(s[keyAzureEndpoint], "https://"+account+".blob.core.windows.net"), keyAzureEndpoint, azureSecret)
 }
 
-// useCredentials has no fallback to the node's managed identity or to anonymous access.
-func (a *azure) useCredentials(c Config, s secret) (err error) {
+// azureOptions leaves retries to limits.retry.
+func azureOptions(transport policy.Transporter) policy.ClientOptions {
+	return policy.ClientOptions{Transport: transport, Retry: policy.RetryOptions{MaxRetries: -1}}
+}
+
+// pinVersion keeps an update of the library from asking for a version of the API that a server does not have yet.
+type pinVersion struct{}
+
+func (pinVersion) Do(r *policy.Request) (*http.Response, error) {
+	const azureVersion = "2021-12-02"                                      // the first that has the Cold tier
+	maps.Copy(r.Raw().Header, http.Header{"x-ms-version": {azureVersion}}) // the library's keys are in lower case
+	return r.Next()
+}
+
+// newClient has no fallback to the node's managed identity or to anonymous access.
+func (a *azure) newClient(address string, c Config, s secret) (_ *container.Client, err error) {
+	options := &container.ClientOptions{ClientOptions: azureOptions(a)}
+	options.PerCallPolicies = []policy.Policy{pinVersion{}}
 	switch {
 	case s[keyAzureKey] != "":
-		a.authorize, err = sharedKey(s[keyAzureAccount], s[keyAzureKey])
-	case s[keyAzureSAS] != "":
-		a.authorize, err = sharedAccessSignature(s[keyAzureSAS])
-	case c.WebIdentity:
-		a.identity, err = entraIdentity(a.transport)
-		a.authorize = a.identity.authorize
-	default:
-		err = misconfigured("the Azure Secret is incomplete; add %s or %s, or set serviceAccountName for workload identity",
-			keyAzureKey, keyAzureSAS)
-	}
-	return err
-}
-
-func sharedKey(account, encoded string) (func(*http.Request) error, error) {
-	key, err := base64.StdEncoding.DecodeString(encoded)
-	if err != nil {
-		return nil, misconfigured("%s in the Azure Secret is not an account key; copy the key alone, not the "+
-			"connection string", keyAzureKey)
-	}
-	return func(r *http.Request) error {
-		mac := hmac.New(sha256.New, key)
-		mac.Write([]byte(stringToSign(account, r)))
-		r.Header.Set("Authorization", "SharedKey "+account+":"+base64.StdEncoding.EncodeToString(mac.Sum(nil)))
-		return nil
-	}, nil
-}
-
-// stringToSign follows "Authorize with Shared Key" of the Azure Storage REST API. Of the eleven standard headers that
-// it covers, the requests of this package have only Content-Length, which is the third.
-func stringToSign(account string, r *http.Request) string {
-	var standard [11]string
-	if r.ContentLength > 0 {
-		standard[2] = strconv.FormatInt(r.ContentLength, 10)
-	}
-	lines := append([]string{r.Method}, standard[:]...)
-	for _, name := range slices.Sorted(maps.Keys(r.Header)) {
-		if strings.HasPrefix(name, "X-Ms-") {
-			lines = append(lines, strings.ToLower(name)+":"+r.Header.Get(name))
+		key, err := container.NewSharedKeyCredential(s[keyAzureAccount], s[keyAzureKey])
+		if err != nil {
+			return nil, misconfigured("%s in the Azure Secret is not an account key; copy the key alone, not the "+
+				"connection string", keyAzureKey)
 		}
+		return container.NewClientWithSharedKeyCredential(address, key, options)
+	case s[keyAzureSAS] != "":
+		parameters, err := url.ParseQuery(strings.TrimPrefix(s[keyAzureSAS], "?"))
+		if err != nil || !parameters.Has("sig") || !parameters.Has("sv") {
+			return nil, misconfigured("%s in the Azure Secret is not a SAS token; copy what follows the question mark of "+
+				"the SAS URL", keyAzureSAS)
+		}
+		return container.NewClientWithNoCredential(address+"?"+parameters.Encode(), options)
+	case c.WebIdentity:
+		if a.identity, err = entraIdentity(a.transport); err != nil {
+			return nil, err
+		}
+		return container.NewClientWithNoCredential(address, options)
 	}
-	lines = append(lines, "/"+account+r.URL.EscapedPath())
-	parameters := r.URL.Query()
-	for _, name := range slices.Sorted(maps.Keys(parameters)) {
-		lines = append(lines, name+":"+parameters.Get(name))
-	}
-	return strings.Join(lines, "\n")
-}
-
-func sharedAccessSignature(token string) (func(*http.Request) error, error) {
-	parameters, err := url.ParseQuery(strings.TrimPrefix(token, "?"))
-	if err != nil || !parameters.Has("sig") || !parameters.Has("sv") {
-		return nil, misconfigured("%s in the Azure Secret is not a SAS token; copy what follows the question mark of "+
-			"the SAS URL", keyAzureSAS)
-	}
-	return func(r *http.Request) error {
-		r.URL.RawQuery = strings.TrimPrefix(r.URL.RawQuery+"&"+parameters.Encode(), "&")
-		return nil
-	}, nil
+	return nil, misconfigured("the Azure Secret is incomplete; add %s or %s, or set serviceAccountName for workload identity",
+		keyAzureKey, keyAzureSAS)
 }
 
 // entraIdentity exchanges the pod's ServiceAccount token for an access token.
@@ -137,18 +118,24 @@ func entraIdentity(transport http.RoundTripper) (*bearer, error) {
 				"Azure Secret", name, keyAzureKey)
 		}
 	}
-	address := strings.TrimRight(environment(envAzureAuthority), "/") + "/" + escape(environment(envAzureTenant)) +
-		"/oauth2/v2.0/token"
 	return &bearer{
-		transport: transport, service: "Microsoft Entra ID",
+		transport: transport, service: "Microsoft Entra ID", fetch: entraToken,
 		remedy: "check that the identity in " + envAzureClient + " has a federated credential for the ServiceAccount",
-		request: func() (request, error) {
-			token, err := readToken(envAzureTokenFile)
-			return postForm(address, url.Values{
-				"grant_type": {"client_credentials"}, "scope": {"https://storage.azure.com/.default"},
-				"client_id": {environment(envAzureClient)}, "client_assertion": {token},
-				"client_assertion_type": {"urn:ietf:params:oauth:client-assertion-type:jwt-bearer"},
-			}), err
-		},
 	}, nil
+}
+
+// entraToken makes a new credential each time, because one would return a refused token from its cache.
+func entraToken(ctx context.Context, c *http.Client) (*oauth2.Token, error) {
+	if _, err := readToken(envAzureTokenFile); err != nil {
+		return nil, err
+	}
+	// Instance discovery would ask the public cloud about the authority that the platform has named.
+	credential, err := azidentity.NewWorkloadIdentityCredential(&azidentity.WorkloadIdentityCredentialOptions{
+		ClientOptions: azureOptions(c), DisableInstanceDiscovery: true,
+	})
+	if err != nil {
+		return nil, misconfigured("the pod's workload identity is invalid; check the ServiceAccount's annotations: %w", err)
+	}
+	token, err := credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{"https://storage.azure.com/.default"}})
+	return &oauth2.Token{AccessToken: token.Token, Expiry: token.ExpiresOn}, err
 }

@@ -29,7 +29,7 @@ func mocked(t *testing.T, path string, changes secret, f fault) (Store, *atomic.
 		f(w, r, nil)
 	}))
 	t.Cleanup(server.Close)
-	t.Setenv(envMetadataHost, server.Listener.Addr().String())
+	t.Setenv("GCE_METADATA_HOST", server.Listener.Addr().String())
 	t.Setenv(envAzureClient, "")
 	dir := t.TempDir()
 	for _, s := range []secret{
@@ -138,7 +138,9 @@ func TestRemoteNamesTheEncryptionKeyInEachUpload(t *testing.T) {
 			w.Header().Set("Location", "http://"+r.Host+"/session?"+r.URL.RawQuery)
 			if r.Header.Get("X-Ms-Encryption-Scope")+r.URL.Query().Get("kmsKeyName") != "key" {
 				w.WriteHeader(http.StatusForbidden)
+				return
 			}
+			w.WriteHeader(http.StatusCreated)
 		})
 		must(t, put(t.Context(), store, "a", []byte("x")))
 		limitsOf(store).singlePut = 0

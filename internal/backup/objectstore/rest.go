@@ -13,8 +13,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"sync"
-	"time"
 )
 
 const (
@@ -32,14 +30,6 @@ type request struct {
 	size        int64
 	// authorize adds credentials to the finished request. It may be nil.
 	authorize func(*http.Request) error
-}
-
-func postForm(address string, form url.Values) request {
-	body := form.Encode()
-	return request{
-		method: http.MethodPost, url: address, body: strings.NewReader(body), size: int64(len(body)),
-		header: http.Header{"Content-Type": {"application/x-www-form-urlencoded"}},
-	}
 }
 
 // send returns a statusError for any status but 2xx. It does not use http.Client, which follows redirects with the
@@ -63,9 +53,14 @@ func (r request) send(ctx context.Context, transport http.RoundTripper) (*http.R
 			return nil, err
 		}
 	}
-	response, err := transport.RoundTrip(built)
+	return roundTrip(transport, built)
+}
+
+// roundTrip returns a statusError for any status but 2xx.
+func roundTrip(transport http.RoundTripper, r *http.Request) (*http.Response, error) {
+	response, err := transport.RoundTrip(r)
 	if err != nil {
-		return nil, fmt.Errorf("request to %s: %w", built.URL.Host, err)
+		return nil, fmt.Errorf("request to %s: %w", r.URL.Host, err)
 	}
 	if response.StatusCode >= http.StatusMultipleChoices {
 		return nil, newStatusError(response)
@@ -158,75 +153,6 @@ func (e statusError) classify() error {
 	return final(e)
 }
 
-// classifyToken explains the error of a request for credentials. It hides the status, which would be taken for the
-// store's.
-func classifyToken(err error, service, remedy string) error {
-	switch e, answered := errors.AsType[statusError](err); {
-	case !answered:
-		return fmt.Errorf("get credentials from %s: %w", service, err)
-	case e.status == http.StatusProxyAuthRequired:
-		return refusedByProxy(e)
-	case e.isTransient():
-		return fmt.Errorf("get credentials from %s: %s", service, e.Error())
-	default:
-		return misconfigured("%s refuses to issue credentials; %s: %s", service, remedy, e.Error())
-	}
-}
-
-// bearer holds an OAuth 2.0 access token, and renews it after half of its lifetime.
-type bearer struct {
-	// request builds the request for a token, and transport sends it.
-	request   func() (request, error)
-	transport http.RoundTripper
-	// service and remedy are for errors.
-	service, remedy string
-
-	mu      sync.Mutex
-	token   string
-	renewAt time.Time
-}
-
-func (b *bearer) authorize(r *http.Request) error {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	if !now().Before(b.renewAt) {
-		if err := b.renew(r.Context()); err != nil {
-			return err
-		}
-	}
-	r.Header.Set("Authorization", "Bearer "+b.token)
-	return nil
-}
-
-func (b *bearer) renew(ctx context.Context) error {
-	r, err := b.request()
-	if err != nil {
-		return err
-	}
-	var answer struct {
-		Token   string `json:"access_token"`
-		Seconds int64  `json:"expires_in"`
-	}
-	if err := r.decode(ctx, b.transport, &answer); err != nil {
-		return classifyToken(err, b.service, b.remedy)
-	}
-	if answer.Token == "" {
-		return fmt.Errorf("%s returned no access token", b.service)
-	}
-	b.token, b.renewAt = answer.Token, now().Add(time.Duration(answer.Seconds)*time.Second/2)
-	return nil
-}
-
-// dropIfRefused makes the next request use a new token. Otherwise a corrected permission or a revoked token would
-// have no effect until the renewal. b may be nil.
-func (b *bearer) dropIfRefused(e statusError) {
-	if b != nil && (e.status == http.StatusUnauthorized || e.status == http.StatusForbidden) {
-		b.mu.Lock()
-		defer b.mu.Unlock()
-		b.renewAt = time.Time{}
-	}
-}
-
 // parseServiceURL does not quote the text in its error, because a URL can contain a credential.
 func parseServiceURL(text, key, secretName string) (string, error) {
 	u, err := url.Parse(strings.TrimRight(text, "/"))
@@ -252,3 +178,6 @@ func excerptOf(response *http.Response, versionHeader string) excerpt {
 		version: response.Header.Get(versionHeader),
 	}
 }
+
+// escape encodes all characters that have a meaning anywhere in a URL.
+func escape(name string) string { return strings.ReplaceAll(url.QueryEscape(name), "+", "%20") }

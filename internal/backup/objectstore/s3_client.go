@@ -60,8 +60,12 @@ func connectS3(c Config, s secret, n network) (*s3Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	region, err := bucketRegion(c, s, n.remote)
+	if err != nil {
+		return nil, err
+	}
 	core, err := minio.NewCore(endpoint.Host, &minio.Options{
-		Creds: creds, Secure: endpoint.Scheme == "https", Region: s[keyRegion], Transport: n.remote,
+		Creds: creds, Secure: endpoint.Scheme == "https", Region: region, Transport: n.remote,
 		MaxRetries: 1, // One attempt: limits.retry repeats it.
 	})
 	if err != nil {
@@ -111,10 +115,8 @@ func stsEndpoint(s secret, endpoint *url.URL) string {
 		return endpoint.String()
 	case region == "":
 		return "https://sts.amazonaws.com"
-	case strings.HasPrefix(region, "cn-"):
-		return "https://sts." + region + ".amazonaws.com.cn"
 	}
-	return "https://sts." + region + ".amazonaws.com"
+	return regionalEndpoint("sts", region)
 }
 
 func webIdentity(endpoint string) (*credentials.Credentials, error) {

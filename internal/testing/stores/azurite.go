@@ -8,11 +8,13 @@ import (
 	"crypto/sha256"
 	"crypto/x509"
 	"encoding/base64"
+	"encoding/json"
 	"encoding/pem"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
+	"slices"
 	"strings"
 	"testing"
 )
@@ -62,11 +64,17 @@ func Azurite(t *testing.T) Server {
 
 func entraHandler(token string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
+		if base := "https://" + r.Host + "/tenant"; r.URL.Path == "/tenant/v2.0/.well-known/openid-configuration" {
+			_ = json.NewEncoder(w).Encode(map[string]string{ //nolint:errchkjson // only strings
+				"issuer": base + "/v2.0", "authorization_endpoint": base + "/oauth2/v2.0/authorize", "token_endpoint": base + "/oauth2/v2.0/token",
+			})
+			return
+		}
 		for name, want := range map[string]string{
 			"grant_type": "client_credentials", "scope": "https://storage.azure.com/.default", "client_id": "client",
 			"client_assertion": podToken, "client_assertion_type": "urn:ietf:params:oauth:client-assertion-type:jwt-bearer",
 		} {
-			if r.URL.Path != "/tenant/oauth2/v2.0/token" || r.PostFormValue(name) != want {
+			if r.URL.Path != "/tenant/oauth2/v2.0/token" || !slices.Contains(strings.Fields(r.PostFormValue(name)), want) {
 				http.Error(w, `{"error":"invalid_client","error_description":"No matching federated identity"}`, http.StatusUnauthorized)
 				return
 			}
