@@ -1512,6 +1512,7 @@ spec:
           - configmaps
           - persistentvolumeclaims
           - secrets
+          - serviceaccounts
           - services
           verbs:
           - create
@@ -1556,16 +1557,6 @@ spec:
           - pods/resize
           verbs:
           - patch
-        - apiGroups:
-          - ""
-          resources:
-          - serviceaccounts
-          verbs:
-          - create
-          - get
-          - list
-          - patch
-          - watch
         - apiGroups:
           - admissionregistration.k8s.io
           resourceNames:
@@ -1695,7 +1686,6 @@ spec:
           - mysql.keelson.dev
           resources:
           - mysqlbackupschedules
-          - mysqlrestores
           verbs:
           - get
           - list
@@ -1705,6 +1695,7 @@ spec:
           resources:
           - mysqlclusters
           - mysqldatabases
+          - mysqlrestores
           - mysqltablerestores
           - mysqlusers
           verbs:

@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8c79daacdc6ab2bf5fd92e39f76e8e3a8d9aae496095a125892a88a80e8aeabb
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4f28ced0602e2015f3afa704cc9f1b219da3567dba9ff5e34844b6e9d891fff3
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -5107,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:8c79daacdc6ab2bf5fd92e39f76e8e3a8d9aae496095a125892a88a80e8aeabb
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4f28ced0602e2015f3afa704cc9f1b219da3567dba9ff5e34844b6e9d891fff3
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -15,7 +15,7 @@ manager:
   args:
     - --leader-elect
 
-  ## DNS domain of the Kubernetes cluster, for the names in server certificates (default: cluster.local)
+  ## DNS domain of the Kubernetes cluster, for server certificates and the router (default: detected)
   ##
   clusterDomain: ""
 

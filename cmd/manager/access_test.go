@@ -252,6 +252,7 @@ func (w *accessWorld) testChanges(t *testing.T) {
 		change(schedule, "spec: {"+name+": "+value+"}", "spec."+name)
 	}
 	change(schedule, `spec: {suspend: true}`, "")
+	change(backup, `metadata: {annotations: {`+naming.AnnotationRun+`: "{}"}}`, "metadata.annotations["+naming.AnnotationRun+"]")
 	change(backup, `metadata: {annotations: {`+naming.AnnotationKeep+`: "1"}}`, "metadata.annotations["+naming.AnnotationKeep+"]")
 	change(backup, `spec: {deletionPolicy: Delete}`, "")
 	change(user, `spec: {passwordSecretRef: {key: other}}`, "spec.passwordSecretRef")

@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sites"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -23,7 +24,7 @@ import (
 
 // addBackupControllers adds the controllers of spec.backup, MySQLBackup, MySQLBackupSchedule, restores, imports and
 // sites. They share the dependencies of the cluster controller.
-func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, holder clusterbackup.BinlogHolder) error {
+func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, pool *instances.Pool) error {
 	backupMetrics, err := metrics.NewBackups(leader.Of(mgr).Registerer(controllermetrics.Registry))
 	if err != nil {
 		return err
@@ -40,12 +41,12 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, hol
 	backups := &backup.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 	clusters := &clusterbackup.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
-		Instances: holder,
+		Instances: pool,
 	}
 	schedules := &backupschedule.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
 	}
-	restores := &restore.Reconciler{Tasks: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
+	restores := &restore.Reconciler{Tasks: runner, Instances: pool, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 	tables := &tablerestore.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 
 	imports := &liveimport.Reconciler{

@@ -79,6 +79,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
 		pressure.New(paths),
 		querylog.New(paths),
+		restore.NewService(),
 		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),

@@ -8,12 +8,12 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
 	"go.uber.org/zap/zapcore"
 	"golang.org/x/time/rate"
-	"k8s.io/apimachinery/pkg/util/validation"
 	"k8s.io/client-go/util/workqueue"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
 	"sigs.k8s.io/controller-runtime/pkg/metrics/filters"
@@ -22,7 +22,6 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/olm"
 	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
-	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
 // operatorOptions holds the flags and environment variables of `manager operator`.
@@ -103,11 +102,15 @@ func parseOperatorOptions(args []string, getenv func(string) string) (*operatorO
 // bindInfrastructureFlags adds the flags that depend on the Kubernetes cluster. Their defaults come from environment
 // variables, because OLM cannot set flags.
 func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv func(string) string) error {
+	var resolver []byte
+	if o.podNamespace != "" {
+		resolver, _ = os.ReadFile("/etc/resolv.conf") // without it, the usual domain applies
+	}
 	lease := defaultLease()
 	flags.DurationVar(&o.lease.duration, "leader-elect-lease-duration", lease.duration, "How long the standby waits after the leader's last renewal before it takes over. Defaults to LEADER_ELECT_LEASE_DURATION.")
 	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it stops acting. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
 	flags.DurationVar(&o.lease.retryPeriod, "leader-elect-retry-period", lease.retryPeriod, "Interval between attempts to acquire or renew the Lease. Defaults to LEADER_ELECT_RETRY_PERIOD.")
-	flags.StringVar(&o.clusterDomain, "cluster-domain", pki.DefaultClusterDomain, "DNS domain of the Kubernetes cluster, for the names in server certificates. Defaults to CLUSTER_DOMAIN.")
+	flags.StringVar(&o.clusterDomain, "cluster-domain", clusterDomainOf(resolver), "DNS domain of the Kubernetes cluster, for server certificates and the router. Defaults to CLUSTER_DOMAIN, or to the domain in the pod's DNS search list.")
 	flags.IntVar(&o.upgradeLimit, "max-concurrent-upgrades", 3, "Maximum number of clusters that are restarted automatically at a time after an operator upgrade. Defaults to MAX_CONCURRENT_UPGRADES.")
 	if value := getenv("MAX_CONCURRENT_UPGRADES"); value != "" {
 		if err := flags.Set("max-concurrent-upgrades", value); err != nil {
@@ -134,14 +137,6 @@ func (o *operatorOptions) bindAuditFlags(flags *flag.FlagSet, getenv func(string
 	flags.StringVar(&o.audit.Index, "audit-sink-index", cmp.Or(getenv("AUDIT_SINK_INDEX"), audit.DefaultIndex), "Index, alias or data stream for the audit records. Defaults to AUDIT_SINK_INDEX.")
 	flags.StringVar(&o.audit.CredentialsPath, "audit-sink-credentials-path", getenv("AUDIT_SINK_CREDENTIALS_PATH"), "Directory with the file apiKey, or with username and password, for the audit sink. Defaults to AUDIT_SINK_CREDENTIALS_PATH.")
 	flags.StringVar(&o.audit.CAFile, "audit-sink-ca-file", getenv("AUDIT_SINK_CA_FILE"), "PEM file with the CAs of the audit sink. If empty, the system's CAs are used. Defaults to AUDIT_SINK_CA_FILE.")
-}
-
-func validateClusterDomain(domain string) error {
-	if len(validation.IsDNS1123Subdomain(domain)) > 0 {
-		return fmt.Errorf("--cluster-domain must be a DNS name such as cluster.local, not %q", domain)
-	}
-
-	return nil
 }
 
 func (o *operatorOptions) validate() error {

@@ -10,6 +10,7 @@ rules:
   - configmaps
   - persistentvolumeclaims
   - secrets
+  - serviceaccounts
   - services
   verbs:
   - create
@@ -54,16 +55,6 @@ rules:
   - pods/resize
   verbs:
   - patch
-- apiGroups:
-  - ""
-  resources:
-  - serviceaccounts
-  verbs:
-  - create
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -193,7 +184,6 @@ rules:
   - mysql.keelson.dev
   resources:
   - mysqlbackupschedules
-  - mysqlrestores
   verbs:
   - get
   - list
@@ -203,6 +193,7 @@ rules:
   resources:
   - mysqlclusters
   - mysqldatabases
+  - mysqlrestores
   - mysqltablerestores
   - mysqlusers
   verbs:

@@ -67,7 +67,7 @@ func knownConditions() map[string]bool {
 }
 
 const (
-	flagValues = `  ## DNS domain of the Kubernetes cluster, for the names in server certificates (default: cluster.local)
+	flagValues = `  ## DNS domain of the Kubernetes cluster, for server certificates and the router (default: detected)
   ##
   clusterDomain: ""
 

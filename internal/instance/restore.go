@@ -21,11 +21,15 @@ func restoreWork(m *Manager, from *wire.RestoreSource) work {
 		if err := restore.MakeRoom(m.cfg.Paths, from.GetDataBytes()); err != nil {
 			return nil, err
 		}
+		host, err := m.hosts.Name("restore-job", from.GetHost()) // the clone plugin refuses an IPv6 address
+		if err != nil {
+			return nil, err
+		}
 		scratch, err := m.startScratch(ctx, j)
 		if err != nil {
 			return nil, err
 		}
-		source := bootstrap.Source{Host: from.GetHost(), Port: int(from.GetPort()), RestoreJob: true}
+		source := bootstrap.Source{Host: host, Port: int(from.GetPort()), RestoreJob: true}
 		if err := bootstrap.Clone(ctx, m.launcher, scratch, source, func(mysql.CloneProgress) {}); err != nil {
 			return nil, errors.Join(fmt.Errorf("clone the restored data: %w", err), bootstrap.Discard(scratch))
 		}

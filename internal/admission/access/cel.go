@@ -32,6 +32,8 @@ func (r Rule) Expression() string {
 		allowed = "!" + after + ".hasValue() || " + getSecret("").check(after+".value().name")
 	case r.writesSecret:
 		allowed = "!" + after + ".hasValue() || " + createSecrets().check("''")
+	case r.record:
+		allowed = "!" + after + ".hasValue() || " + allowed
 	case r.pattern != "":
 		allowed = fmt.Sprintf("!%s.orValue('').matches(%q) || %s", after, r.pattern, allowed)
 	}

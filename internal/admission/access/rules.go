@@ -46,6 +46,8 @@ type Rule struct {
 	pattern string
 	// readsConfigMap is readsSecret for a ConfigMap.
 	readsConfigMap bool
+	// record lets anyone remove the field. The operator writes it, so replacing the object by its manifest removes it.
+	record bool
 }
 
 // operatorBackupName matches the names of the MySQLBackups that the operator creates. The names are predictable, and
@@ -63,6 +65,8 @@ func Rules() []Rule {
 		fields(backups, "spec", "backupPath additionalPaths"+credentials),
 		// With these, a backup counts as a run of a schedule, and expires the schedule's other backups.
 		fields(backups, annotations, naming.AnnotationSchedule+" "+naming.AnnotationKeep),
+		// The record becomes the status, which names a path and credentials.
+		[]Rule{{Resource: backups, Path: []string{"metadata", "annotations", naming.AnnotationRun}, record: true}},
 		fields(backups, labels, naming.LabelTrigger+" "+naming.LabelBackupSettings),
 		[]Rule{{Resource: backups, Path: []string{"metadata", "name"}, pattern: operatorBackupName}},
 
@@ -138,6 +142,9 @@ func (r Rule) Message() string {
 	case r.writesSecret:
 		return r.Field() + ": you need permission to create Secrets in this namespace, because this field decides what one contains; " +
 			remedy + "leave the field as it is"
+	case r.record:
+		return r.Field() + ": you need permission to create Jobs in this namespace, because this annotation names stored data and its " +
+			"credentials; " + remedy + "omit the annotation"
 	case r.pattern != "":
 		return r.Field() + ": the operator gives such names to its own backups; choose another name"
 	}
@@ -182,7 +189,7 @@ func (r Rule) permission(value any) (permission Permission, needed bool) {
 		text, _ := value.(string)
 		return createJobs(), regexp.MustCompile(r.pattern).MatchString(text)
 	}
-	return createJobs(), true
+	return createJobs(), value != nil || !r.record
 }
 
 // lookUp returns nil if the field is absent.

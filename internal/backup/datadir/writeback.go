@@ -6,7 +6,7 @@ import (
 	"os"
 	"time"
 
-	"golang.org/x/sys/unix"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // StartWriteback keeps the disk under a directory writing until stop is called. The kernel would hold gigabytes back,
@@ -20,7 +20,7 @@ func StartWriteback(directory string) (stop func()) {
 			return
 		}
 		defer func() { _ = volume.Close() }() // nothing was written through it
-		for tick, last := time.Tick(interval), false; !last && err == nil; err = unix.Syncfs(int(volume.Fd())) {
+		for tick, last := time.Tick(interval), false; !last && err == nil; err = linux.SyncFileSystem(volume) {
 			select {
 			case <-stopped:
 				last = true

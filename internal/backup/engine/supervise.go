@@ -6,11 +6,13 @@ import (
 	"context"
 	"sync"
 	"sync/atomic"
-	"syscall"
 	"time"
+
+	"golang.org/x/sys/unix"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/watchdog"
 )
@@ -66,11 +68,11 @@ func (r Runner) measureVolume() {
 		return
 	}
 	var volume *task.Volume
-	var stat syscall.Statfs_t
-	if store := r.Task.Stores[0]; syscall.Statfs(store.Mount, &stat) == nil && stat.Blocks > 0 {
+	var stat unix.Statfs_t
+	if store := r.Task.Stores[0]; unix.Statfs(store.Mount, &stat) == nil && stat.Blocks > 0 {
 		//nolint:gosec // no file system has 2^63 bytes or inodes
 		volume = &task.Volume{
-			Path: store.Path, Bytes: int64(stat.Blocks) * stat.Bsize, FreeBytes: int64(stat.Bavail) * stat.Bsize,
+			Path: store.Path, Bytes: int64(stat.Blocks) * linux.BlockSize(&stat), FreeBytes: int64(stat.Bavail) * linux.BlockSize(&stat),
 			Inodes: int64(stat.Files), FreeInodes: int64(stat.Ffree),
 		}
 	}

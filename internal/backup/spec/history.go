@@ -5,6 +5,7 @@ package spec
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -59,6 +60,12 @@ func RoundRange(from, to time.Time) (first, last *metav1.Time) {
 // BackupID returns the ID of a backup. IDs sort by time; owner keeps those of the same second distinct.
 func BackupID(t time.Time, owner metav1.Object) string {
 	return t.UTC().Format("20060102T150405Z") + "-" + naming.ShortHash(string(owner.GetUID()))
+}
+
+// OwnsData reports whether this object took the backup that its status names. The status of a recreated object comes
+// from an annotation, which could name any backup, so no data is deleted on its account.
+func OwnsData(backup *mysqlv1.MySQLBackup) bool {
+	return strings.HasSuffix(backup.Status.SnapshotID, "-"+naming.ShortHash(string(backup.UID)))
 }
 
 // RunName returns the name of the object for one run of a schedule. Creating it a second time fails, so a run cannot

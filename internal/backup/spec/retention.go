@@ -28,7 +28,7 @@ func (list Backups) Shortened(settings mysqlv1.BackupSpec, now time.Time) []stri
 	start := now.Add(-time.Duration(settings.RetentionDays) * day)
 	inherited := list.TriggeredBy(naming.TriggerAutomatic, naming.TriggerCluster, naming.TriggerSchedule)
 	var ids []string
-	for _, b := range inherited.InPhase(mysqlv1.OperationCompleted) {
+	for _, b := range inherited.InPhase(mysqlv1.OperationCompleted).Where(OwnsData) {
 		if b.Annotations[naming.AnnotationKeep] == "" && b.Spec.RetentionDays > settings.RetentionDays &&
 			SamePath(b.Status.BackupPath, settings.StoragePath) && TimeOf(b.Status.CompletionTime).Before(start) {
 			ids = append(ids, b.Status.SnapshotID)

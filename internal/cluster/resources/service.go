@@ -51,7 +51,7 @@ func service(in Input, name string, selector map[string]string) *corev1ac.Servic
 		WithSpec(corev1ac.ServiceSpec().
 			WithType(corev1.ServiceTypeClusterIP).
 			WithSelector(selector).
-			WithPorts(servicePort(naming.PortNameMySQL, naming.PortMySQL)))
+			WithPorts(ServicePort(naming.PortNameMySQL, naming.PortMySQL)))
 }
 
 // headless gives every instance a DNS name even if it is not Ready, because instances connect to each other before
@@ -66,15 +66,19 @@ func headless(in Input) *corev1ac.ServiceApplyConfiguration {
 			WithPublishNotReadyAddresses(true).
 			WithSelector(Selector(in.Cluster)).
 			WithPorts(
-				servicePort(naming.PortNameMySQL, naming.PortMySQL),
-				servicePort(naming.PortNameManager, naming.PortManager),
+				ServicePort(naming.PortNameMySQL, naming.PortMySQL),
+				ServicePort(naming.PortNameManager, naming.PortManager),
+				ServicePort(naming.PortNameProbes, naming.PortProbes), // for the router's checks
 			))
 }
 
-func servicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguration {
+// ServicePort returns a port that leads to the container port of the same name. It declares plain TCP: a service mesh
+// that detects the protocol waits for the client, but in MySQL's protocol the server speaks first.
+func ServicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguration {
 	return corev1ac.ServicePort().
 		WithName(name).
 		WithProtocol(corev1.ProtocolTCP).
+		WithAppProtocol("tcp").
 		WithPort(port).
 		WithTargetPort(intstr.FromString(name))
 }

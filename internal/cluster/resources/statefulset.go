@@ -53,7 +53,7 @@ func podTemplate(in Input) (*corev1ac.PodTemplateSpecApplyConfiguration, error) 
 	if err != nil {
 		return nil, err
 	}
-	annotations := map[string]string{}
+	annotations := map[string]string{AnnotationEvictableVolumes: naming.VolumeRun + "," + naming.VolumeBin + "," + naming.VolumeTmp}
 	if t := in.Cluster.Spec.PodTemplate; t != nil {
 		maps.Copy(annotations, t.Annotations)
 	}

@@ -12,6 +12,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
+// AnnotationEvictableVolumes lists the emptyDir volumes that do not keep the Cluster Autoscaler from removing a node.
+const AnnotationEvictableVolumes = "cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes"
+
 // volumes returns the pod's volumes, except the data volume, which comes from the PVC template.
 func volumes(cluster *mysqlv1.MySQLCluster) []*corev1ac.VolumeApplyConfiguration {
 	name := cluster.Name

@@ -27,6 +27,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
@@ -58,7 +59,7 @@ type Reconciler struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	waiting := handler.EnqueueRequestsFromMapFunc(waitingBackups(mgr.GetCache()))
 	b := ctrl.NewControllerManagedBy(mgr).
-		For(&mysqlv1.MySQLBackup{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&mysqlv1.MySQLBackup{}, builder.WithPredicates(runrecord.Changed())).
 		Owns(&batchv1.Job{}).
 		Watches(&mysqlv1.MySQLBackup{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks})).
 		Watches(&mysqlv1.MySQLCluster{}, waiting, builder.WithPredicates(predicate.Funcs{UpdateFunc: unblocks}))
@@ -111,6 +112,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 
 	if backup.DeletionTimestamp != nil {
 		return r.finalize(ctx, backup).Result()
+	}
+	if err := runrecord.Sync(ctx, r.Client, naming.OwnerBackup, backup, r.Clock.Now()); err != nil {
+		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
 	if err := r.syncFinalizer(ctx, backup); err != nil {
 		return kube.Retry(err).Result()

@@ -95,6 +95,9 @@ func deletionEvent(id string, o taskpod.Observation) events.Event {
 
 // deleteData starts or observes the Job that deletes the data. A failed observation means that the data is retained.
 func (r *Reconciler) deleteData(ctx context.Context, backup *mysqlv1.MySQLBackup) (taskpod.Observation, error) {
+	if !spec.OwnsData(backup) {
+		return taskpod.Failed("this MySQLBackup was recreated from another, so only retention deletes its data"), nil
+	}
 	now := r.Clock.Now()
 	if now.Sub(backup.DeletionTimestamp.Time) > deleteTimeout {
 		return taskpod.Failed("the deletion did not finish within %s", deleteTimeout), nil

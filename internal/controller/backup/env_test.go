@@ -34,6 +34,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/backupschedule"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterbackup"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
+	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
@@ -63,6 +64,15 @@ type env struct {
 	clusters, schedules, backups, restores reconcile.Reconciler
 	// inspections makes the helpers for Jobs see the hourly inspections, and no other Jobs.
 	inspections bool
+	// cutOff is the instance that cannot connect to a restore Job.
+	cutOff string
+}
+
+func (e *env) CheckSource(_ context.Context, key instances.Key, _ string) (string, error) {
+	if key.Instance == e.cutOff {
+		return "i/o timeout", nil
+	}
+	return "", nil
 }
 
 type podStatuses map[string]task.Status
@@ -93,7 +103,7 @@ func newEnv(t *testing.T) *env {
 	exported, err := metrics.NewBackups(e.registry)
 	e.must(err)
 	e.backups = &backup.Reconciler{Runner: runner, Platform: platform, Events: recorder, Clock: e.clock}
-	e.restores = &restore.Reconciler{Tasks: runner, Platform: platform, Events: recorder, Clock: e.clock}
+	e.restores = &restore.Reconciler{Tasks: runner, Instances: e, Platform: platform, Events: recorder, Clock: e.clock}
 	e.clusters = &clusterbackup.Reconciler{Runner: runner, Platform: platform, Events: recorder, Metrics: exported, Clock: e.clock}
 	e.schedules = &backupschedule.Reconciler{Runner: runner, Platform: platform, Events: recorder, Metrics: exported, Clock: e.clock}
 	return e

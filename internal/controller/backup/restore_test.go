@@ -160,3 +160,15 @@ func TestDeletingAProtectedClusterAbortsItsRestore(t *testing.T) {
 	e.must(e.api.Delete(t.Context(), e.cluster()))
 	e.wantRestoreStep(mysqlv1.RestoreFailed, "is being deleted")
 }
+
+func TestRestoreStopsNothingWhileAnInstanceCannotReachItsJob(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(nil)
+	e.runInstances(corev1.PodRunning, corev1.PodRunning, corev1.PodRunning)
+	e.cutOff = "shop-1"
+	e.newRestore()
+	e.wantRestoreStep(mysqlv1.RestorePreparing, "cannot connect to the restore Job at 192.0.2.1:3306")
+	e.clock.SetTime(e.clock.Now().Add(11 * time.Minute))
+	e.wantRestoreStep(mysqlv1.RestoreFailed, "the cluster's data was not changed")
+}

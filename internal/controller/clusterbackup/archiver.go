@@ -39,7 +39,7 @@ func (r *Reconciler) findArchiver(ctx context.Context, s *state) (*appsv1.Deploy
 // reconcileArchiver runs the archiver while the cluster has a timeline. That includes the restore steps Closing and
 // Stopping, in which the last binlogs are archived.
 func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
-	if !s.archives() || s.timeline() == "" || s.stopped() {
+	if !s.wantsArchiver() {
 		deployment, err := r.findArchiver(ctx, s)
 		if deployment != nil && deployment.DeletionTimestamp == nil {
 			_, err = kube.DeleteExact(ctx, r.Client, deployment)
@@ -59,6 +59,10 @@ func (r *Reconciler) reconcileArchiver(ctx context.Context, s *state) error {
 	return err
 }
 
+func (s *state) wantsArchiver() bool {
+	return s.archives() && s.timeline() != "" && !s.stopped() && s.yieldsTo == ""
+}
+
 func (r *Reconciler) desiredArchiver(ctx context.Context, s *state) (want *appsv1ac.DeploymentApplyConfiguration, err error) {
 	in := r.input(s)
 	if in.Platform.AssignsUsers {
@@ -71,7 +75,11 @@ func (r *Reconciler) desiredArchiver(ctx context.Context, s *state) (want *appsv
 
 func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {
 	s.archiver = taskpod.Observation{Waiting: "the cluster has no data yet"}
-	if !s.archives() || s.timeline() == "" || s.stopped() {
+	if s.yieldsTo != "" {
+		s.archiver.Waiting = "it has released the backup PVC, because Job " + s.yieldsTo + " does not fit on its node"
+		s.checkIn(taskpod.PollInterval)
+	}
+	if !s.wantsArchiver() {
 		return nil
 	}
 	deployment, err := r.findArchiver(ctx, s)

@@ -67,6 +67,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(
 			predicate.Or[client.Object](kube.ClusterChanged(), predicate.Funcs{UpdateFunc: progressed}))).
 		Owns(&appsv1.Deployment{}, changed).
+		Owns(&corev1.Service{}, changed).
 		Owns(&batchv1.Job{}, changed).
 		Owns(&networkingv1.NetworkPolicy{}, changed).
 		Watches(&corev1.Secret{}, kube.ToCluster(), changed).
@@ -146,7 +147,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	}
 	if !s.paused {
 		for _, step := range []func(context.Context, *state) error{
-			r.reconcileNetworkPolicy, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.reconcileBackups,
+			r.reconcileNetworkPolicy, r.reconcileService, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.reconcileBackups,
 			r.startDrill, r.startInspection, r.tellArchiver, r.reconcileMetadata,
 		} {
 			err = errors.Join(err, step(ctx, s))
@@ -199,6 +200,9 @@ func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	})
 	secrets = append(secrets, backuppod.EnvSecrets(s.settings.Pods)...)
 	if s.missingSecrets, err = taskpod.MissingSecrets(ctx, r.Uncached, s.cluster.Namespace, secrets); err != nil {
+		return err
+	}
+	if s.yieldsTo, err = r.jobWithoutRoom(ctx, s); err != nil {
 		return err
 	}
 	err = errors.Join(r.observeArchiver(ctx, s), r.observeInspection(ctx, s), r.observeDrill(ctx, s))

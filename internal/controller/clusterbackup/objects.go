@@ -85,6 +85,11 @@ func (r *Reconciler) reconcileNetworkPolicy(ctx context.Context, s *state) error
 	return err
 }
 
+func (r *Reconciler) reconcileService(ctx context.Context, s *state) error {
+	_, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Services(), backuppod.Service(s.cluster))
+	return err
+}
+
 // usesDefaultPVC reports whether the cluster's settings or an unfinished backup need the default PVC.
 func (s *state) usesDefaultPVC() bool {
 	var paths []mysqlv1.StoragePath

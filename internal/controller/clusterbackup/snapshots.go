@@ -51,7 +51,7 @@ func (r *Reconciler) deleteExpired(ctx context.Context, b *mysqlv1.MySQLBackup) 
 
 // deleteExpiredSnapshot covers a backup whose deletion the Job that ran retention could not report.
 func (r *Reconciler) deleteExpiredSnapshot(ctx context.Context, b *mysqlv1.MySQLBackup) error {
-	if b.Status.VolumeSnapshot == "" || !spec.Expired(b) || spec.Missing(b) != nil {
+	if b.Status.VolumeSnapshot == "" || !spec.Expired(b) || spec.Missing(b) != nil || !spec.OwnsData(b) {
 		return nil
 	}
 	return r.Snapshots(b.Namespace).Remove(ctx, b.Status.SnapshotID, nil)

@@ -51,6 +51,9 @@ type state struct {
 	inspectionDue   bool
 	createFailure   error
 
+	// yieldsTo is the Job for which the archiver is stopped, or "".
+	yieldsTo string
+
 	evidence evidence
 	// inspectedVolume is what the last inspection measured, or nil.
 	inspectedVolume *task.Volume

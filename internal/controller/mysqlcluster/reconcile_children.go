@@ -60,7 +60,7 @@ func hadForeignType(before *corev1.Service, applied corev1.ServiceType) bool {
 	return err == nil && (owned.Spec == nil || owned.Spec.Type == nil)
 }
 
-// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create;get;list;patch;watch
+// +kubebuilder:rbac:groups="",resources=serviceaccounts,verbs=create;delete;get;list;patch;watch
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;delete;get;list;patch;watch
 // +kubebuilder:rbac:groups=policy,resources=poddisruptionbudgets,verbs=create;get;list;patch;watch
 

@@ -15,29 +15,30 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
-// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores,verbs=get;list;watch
+// +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores,verbs=get;list;patch;watch
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlrestores/status,verbs=update
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlbackups,verbs=get;list
 
 // Reconciler reconciles the restores of one cluster at a time. A request names the cluster.
 type Reconciler struct {
-	Tasks    taskpod.Runner
-	Platform resources.Platform
-	Events   *events.Recorder
-	Clock    clock.PassiveClock
+	Tasks     taskpod.Runner
+	Platform  resources.Platform
+	Events    *events.Recorder
+	Clock     clock.PassiveClock
+	Instances SourceChecker
 }
 
 // SetupWithManager registers the reconciler.
@@ -53,7 +54,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	})
 	b := ctrl.NewControllerManagedBy(mgr).Named("restore").
 		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(kube.ClusterChanged())).
-		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(predicate.GenerationChangedPredicate{}))
+		Watches(&mysqlv1.MySQLRestore{}, toCluster, builder.WithPredicates(runrecord.Changed()))
 	return leader.Complete(mgr, b, controller.Options{
 		MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout, SkipNameValidation: new(true),
 	}, r)
@@ -63,12 +64,14 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 type state struct {
 	cluster  *mysqlv1.MySQLCluster
 	restores []*mysqlv1.MySQLRestore
+	// unrecorded are the finished MySQLRestores whose record is outdated.
+	unrecorded []*mysqlv1.MySQLRestore
 	// progress is that of the Job, if it was observed.
 	progress *mysqlv1.Progress
 }
 
 func (s *state) hasWork() bool {
-	return len(s.restores) > 0 || s.continues() && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
+	return len(s.restores)+len(s.unrecorded) > 0 || s.continues() && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
 }
 
 // continues reports whether the cluster's restore goes on. In a cluster that is being deleted it does so only to abort,
@@ -88,7 +91,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	s, err := load(ctx, r.Tasks.Client, request.NamespacedName)
 	if err == nil && s.hasWork() {
 		if s, err = load(ctx, r.Tasks.Uncached, request.NamespacedName); err == nil {
-			err = r.work(ctx, s)
+			err = errors.Join(r.work(ctx, s), r.recordResults(ctx, s))
 		}
 	}
 	switch {

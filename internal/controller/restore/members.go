@@ -25,13 +25,18 @@ func (r *Reconciler) observeObstacle(ctx context.Context, cluster *mysqlv1.MySQL
 		return Obstacle{}, err
 	}
 	var list mysqlv1.MySQLBackupList
-	if f.verified() && cluster.Status.Restore.Step == mysqlv1.RestorePreparing {
+	ready := f.verified() && cluster.Status.Restore.Step == mysqlv1.RestorePreparing
+	if ready {
 		if err := r.Tasks.Uncached.List(ctx, &list, client.InNamespace(cluster.Namespace)); err != nil {
 			return Obstacle{}, fmt.Errorf("list MySQLBackups: %w", err)
 		}
 	}
 	backups := spec.BackupsOf(&list, cluster.Name)
-	return cmp.Or(CutoverObstacle(cluster, members, backups, f.Now), FailedBackupObstacle(backups, f.Requested)), nil
+	obstacle := cmp.Or(CutoverObstacle(cluster, members, backups, f.Now), FailedBackupObstacle(backups, f.Requested))
+	if ready && obstacle.Message == "" {
+		obstacle = r.observeSource(ctx, cluster, members, f.Job)
+	}
+	return obstacle, nil
 }
 
 func (r *Reconciler) observeMembers(ctx context.Context, cluster *mysqlv1.MySQLCluster) ([]Member, error) {

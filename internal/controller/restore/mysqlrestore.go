@@ -4,6 +4,7 @@ package restore
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -15,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 )
 
 // report is the state of a MySQLRestore.
@@ -28,23 +30,37 @@ func failure(format string, args ...any) report {
 	return report{mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, fmt.Sprintf(format, args...)}
 }
 
-// reconcileRestores starts, refuses or reports each unfinished MySQLRestore.
 func (r *Reconciler) reconcileRestores(ctx context.Context, s *state) error {
 	for _, restore := range s.restores {
-		result, decided := reportOf(restore, s.cluster, r.Clock.Now())
-		if !decided {
-			var err error
-			if result, err = r.begin(ctx, s, restore); err != nil {
-				return err
-			}
-		}
-		updated := restore.DeepCopy()
-		apply(updated, result, s, r.Clock.Now())
-		if err := kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerRestore, restore, updated); client.IgnoreNotFound(err) != nil {
+		if err := r.reconcileRestore(ctx, s, restore); client.IgnoreNotFound(err) != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// reconcileRestore starts, refuses or reports an unfinished MySQLRestore.
+func (r *Reconciler) reconcileRestore(ctx context.Context, s *state, restore *mysqlv1.MySQLRestore) error {
+	err := runrecord.Sync(ctx, r.Tasks.Client, naming.OwnerRestore, restore, r.Clock.Now())
+	if err != nil || restore.Status.Phase.Finished() {
+		return err
+	}
+	result, decided := reportOf(restore, s.cluster, r.Clock.Now())
+	if !decided {
+		if result, err = r.begin(ctx, s, restore); err != nil {
+			return err
+		}
+	}
+	updated := restore.DeepCopy()
+	apply(updated, result, s, r.Clock.Now())
+	return kube.StoreStatus(ctx, r.Tasks.Client, naming.OwnerRestore, restore, updated)
+}
+
+func (r *Reconciler) recordResults(ctx context.Context, s *state) (err error) {
+	for _, restore := range s.unrecorded {
+		err = errors.Join(err, client.IgnoreNotFound(runrecord.Sync(ctx, r.Tasks.Client, naming.OwnerRestore, restore, r.Clock.Now())))
+	}
+	return err
 }
 
 // reportOf returns the state of a MySQLRestore; decided is false if it may start. A restore that cannot start now

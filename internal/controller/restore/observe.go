@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -40,8 +41,12 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 		return nil, fmt.Errorf("list MySQLRestores: %w", err)
 	}
 	for i := range list.Items {
-		if r := &list.Items[i]; r.Spec.MySQLClusterRef.Name == key.Name && !r.Status.Phase.Finished() && r.DeletionTimestamp == nil {
+		switch r := &list.Items[i]; {
+		case r.Spec.MySQLClusterRef.Name != key.Name || r.DeletionTimestamp != nil:
+		case !r.Status.Phase.Finished():
 			s.restores = append(s.restores, r)
+		case runrecord.Outdated(r):
+			s.unrecorded = append(s.unrecorded, r)
 		}
 	}
 	slices.SortFunc(s.restores, func(a, b *mysqlv1.MySQLRestore) int {

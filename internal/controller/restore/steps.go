@@ -5,9 +5,7 @@ package restore
 import (
 	"cmp"
 	"fmt"
-	"net"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
@@ -185,7 +183,7 @@ func (t transition) served() bool {
 	if !t.verified() {
 		return false
 	}
-	t.restore.Source = net.JoinHostPort(t.Job.PodIP, strconv.Itoa(naming.PortMySQL))
+	t.restore.Source = sourceAddress(t.Job)
 	return true
 }
 

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
-	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
@@ -27,6 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
@@ -52,7 +52,7 @@ type Reconciler struct {
 func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	const concurrency = 2
 	b := ctrl.NewControllerManagedBy(mgr).
-		For(&mysqlv1.MySQLTableRestore{}, builder.WithPredicates(predicate.GenerationChangedPredicate{})).
+		For(&mysqlv1.MySQLTableRestore{}, builder.WithPredicates(runrecord.Changed())).
 		Owns(&batchv1.Job{})
 	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, r)
 }
@@ -67,8 +67,8 @@ func isSettled(restore *mysqlv1.MySQLTableRestore) bool {
 
 // Reconcile advances one table restore.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
-	restore := &mysqlv1.MySQLTableRestore{}
-	if err := r.Client.Get(ctx, request.NamespacedName, restore); err != nil || isSettled(restore) {
+	restore, err := r.load(ctx, request.NamespacedName)
+	if err != nil || isSettled(restore) {
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
 	s := &state{restore: restore, cluster: &mysqlv1.MySQLCluster{}, now: r.Clock.Now()}
@@ -86,6 +86,15 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		return ctrl.Result{RequeueAfter: cleanupPause}, nil // the cleanup may wait for weeks
 	}
 	return ctrl.Result{RequeueAfter: taskpod.PollInterval}, nil
+}
+
+// load returns a restore whose run is recorded.
+func (r *Reconciler) load(ctx context.Context, key client.ObjectKey) (*mysqlv1.MySQLTableRestore, error) {
+	restore := &mysqlv1.MySQLTableRestore{}
+	if err := r.Client.Get(ctx, key, restore); err != nil || restore.DeletionTimestamp != nil {
+		return restore, err
+	}
+	return restore, runrecord.Sync(ctx, r.Client, naming.OwnerRestore, restore, r.Clock.Now())
 }
 
 func (r *Reconciler) step(ctx context.Context, s *state) error {
@@ -210,7 +219,11 @@ func (r *Reconciler) cleanUp(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	switch step, cause := s.nextCleanupStep(); step {
+	step, cause := s.nextCleanupStep()
+	if runrecord.RunUID(s.restore) != s.restore.UID { // its record could name the databases of any other restore
+		step, cause = cleanupAbandon, "this MySQLTableRestore was recreated from another"
+	}
+	switch step {
 	case cleanupAbandon:
 		s.events = append(s.events, s.retained(cause))
 		fallthrough
@@ -229,7 +242,7 @@ func (r *Reconciler) cleanUp(ctx context.Context, s *state) error {
 }
 
 func (s *state) retained(cause string) events.Event {
-	return events.StagingDataRetained(naming.StagingPrefix(string(s.restore.UID)), cause)
+	return events.StagingDataRetained(naming.StagingPrefix(string(runrecord.RunUID(s.restore))), cause)
 }
 
 // stopAttempt deletes a Job that still runs, and reports whether its pod can no longer write.

@@ -70,6 +70,14 @@ func (b *Book) Update(addresses map[string]string) error {
 	return b.write()
 }
 
+// Name returns a host name that mysqld resolves to an address, or the address itself if the file is not writable.
+func (b *Book) Name(peer, address string) (string, error) {
+	if err := b.Update(map[string]string{peer: address}); err != nil || b.path == "" || b.Address(peer) == "" {
+		return address, err
+	}
+	return b.host(peer), nil
+}
+
 // Forget drops a failed address, unless the instance has been given another one meanwhile. An empty address means that
 // DNS failed too, and restores the dropped address. Otherwise a brief network failure during a DNS outage would keep
 // the replicas from reconnecting to the primary.

@@ -13,7 +13,7 @@ import (
 	"path/filepath"
 	"sync"
 
-	"golang.org/x/sys/unix"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 const (
@@ -104,7 +104,7 @@ func (s *Store) write(r Record) error {
 	if _, err := s.file.WriteAt(buf, int64(slot)*slotSize); err != nil {
 		return err
 	}
-	if err := unix.Fdatasync(int(s.file.Fd())); err != nil {
+	if err := linux.SyncData(s.file); err != nil {
 		return fmt.Errorf("sync: %w", err)
 	}
 	s.record, s.found, s.seq, s.slot = r, true, seq, slot

@@ -13,9 +13,8 @@ import (
 	"strconv"
 	"strings"
 
-	"golang.org/x/sys/unix"
-
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // Identity identifies a server: the incarnation of its datadir, and how often its server_uuid has changed.
@@ -84,7 +83,7 @@ func SyncVolume(path string) error {
 // Sync makes everything on the volume of an open file durable. The kernel reports a failed write once per open file,
 // and not at all to files opened after the error was first reported.
 func Sync(f *os.File) error {
-	if err := unix.Syncfs(int(f.Fd())); err != nil {
+	if err := linux.SyncFileSystem(f); err != nil {
 		return fmt.Errorf("sync volume: %w", err)
 	}
 	return nil

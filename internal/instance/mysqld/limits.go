@@ -10,6 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // ConfigInput returns what my.cnf depends on at this moment. declared is the memory size in the environment.
@@ -33,5 +34,5 @@ func VolumeSize(p layout.Paths) int64 {
 	if err := unix.Statfs(p.Data, &fs); err != nil {
 		return 0
 	}
-	return int64(fs.Blocks) * fs.Bsize //nolint:gosec // no volume has 2^63 blocks
+	return int64(fs.Blocks) * linux.BlockSize(&fs) //nolint:gosec // no volume has 2^63 blocks
 }

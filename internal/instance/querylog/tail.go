@@ -11,7 +11,8 @@ import (
 	"os"
 
 	"github.com/go-logr/logr"
-	"golang.org/x/sys/unix"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 const (
@@ -109,7 +110,7 @@ func (t *tail) release(f *os.File, size int64) error {
 	if t.offset-t.released < releaseAfter {
 		return nil
 	}
-	err := unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 0, t.offset)
+	err := linux.FreePrefix(f, t.offset)
 	switch {
 	case err == nil:
 		t.released = t.offset

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // previous returns the directory that holds the data directory and the marker file from before an in-place restore.
@@ -98,7 +99,7 @@ func MakeRoom(p layout.Paths, dataBytes int64) error {
 	if err := unix.Statfs(p.Data, &volume); err != nil {
 		return fmt.Errorf("read the size of the volume: %w", err)
 	}
-	size, free := int64(volume.Blocks)*volume.Bsize, int64(volume.Bavail)*volume.Bsize //nolint:gosec // below 8 EiB
+	size, free := int64(volume.Blocks)*linux.BlockSize(&volume), int64(volume.Bavail)*linux.BlockSize(&volume) //nolint:gosec // below 8 EiB
 	switch {
 	case size < dataBytes:
 		return fmt.Errorf("the restored data has %d MiB but the volume only %d MiB; increase spec.storage.size",

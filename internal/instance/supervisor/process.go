@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // Command describes a process to start.
@@ -63,7 +64,7 @@ func (s *Supervisor) Start(c Command) (*Process, error) {
 	p.cmd = &exec.Cmd{Path: path, Args: append([]string{c.Path}, c.Args...), Dir: c.Dir}
 	p.cmd.Env = slices.Concat(c.DefaultEnv, p.cmd.Environ())
 	// Use a separate process group, so that a signal to the manager's group does not reach the child directly.
-	p.cmd.SysProcAttr = &syscall.SysProcAttr{Setpgid: true, Pdeathsig: syscall.SIGKILL}
+	p.cmd.SysProcAttr = linux.DependentGroup()
 	lines := newLineWriter(c.Output)
 	p.cmd.Stdout, p.cmd.Stderr = lines, lines
 	// A grandchild that keeps the output pipe open must not delay the detection of the exit.

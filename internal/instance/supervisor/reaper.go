@@ -4,7 +4,6 @@ package supervisor
 
 import (
 	"context"
-	"errors"
 	"os"
 	"os/exec"
 	"os/signal"
@@ -12,6 +11,8 @@ import (
 	"syscall"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // table holds the processes that have their own waiter, so that the reaper skips them.
@@ -60,8 +61,7 @@ func (s *Supervisor) ReapOrphans(ctx context.Context) {
 // to its waiter, after which the next peek sees the child behind it.
 func (s *Supervisor) reapAll(ctx context.Context) {
 	for {
-		var info unix.Siginfo
-		pid, mine, err := s.table.peek(&info)
+		pid, mine, err := s.table.peek()
 		if err != nil || pid == 0 {
 			return
 		}
@@ -78,18 +78,9 @@ func (s *Supervisor) reapAll(ctx context.Context) {
 	}
 }
 
-func (t table) peek(info *unix.Siginfo) (pid int, mine <-chan struct{}, err error) {
+func (t table) peek() (pid int, mine <-chan struct{}, err error) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	for {
-		err = unix.Waitid(unix.P_ALL, 0, info, unix.WEXITED|unix.WNOHANG|unix.WNOWAIT, nil)
-		if !errors.Is(err, unix.EINTR) {
-			break
-		}
-	}
-	if err != nil {
-		return 0, nil, err
-	}
-	pid = childOf(info)
-	return pid, t.own[pid], nil
+	pid, err = linux.ExitedChild()
+	return pid, t.own[pid], err
 }

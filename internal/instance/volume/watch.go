@@ -16,6 +16,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 const (
@@ -52,7 +53,7 @@ func Stat(dir string) (Space, error) {
 	if err := unix.Statfs(dir, &has); err != nil {
 		return Space{}, fmt.Errorf("read the free space of %s: %w", dir, err)
 	}
-	return Space{Size: int64(has.Blocks) * has.Bsize, Free: int64(has.Bavail) * has.Bsize}, nil //nolint:gosec // no volume has 8 EiB
+	return Space{Size: int64(has.Blocks) * linux.BlockSize(&has), Free: int64(has.Bavail) * linux.BlockSize(&has)}, nil //nolint:gosec // no volume has 8 EiB
 }
 
 // New returns a watch that writes a file at path.

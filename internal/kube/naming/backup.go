@@ -69,6 +69,9 @@ const LabelTaskOwner = Group + "/task-owner"
 // LabelUsesPVC returns the label of the backup pods that mount a PVC. The name is hashed to fit into a label key.
 func LabelUsesPVC(pvc string) string { return Group + "/pvc-" + ShortHash(pvc) }
 
+// ServiceTasks returns the name of the headless Service of a cluster's backup pods.
+func ServiceTasks(cluster string) string { return cluster + "-tasks" }
+
 // BackupNetworkPolicy returns the name of the NetworkPolicy of a cluster's backup pods. The dot keeps it distinct from
 // the NetworkPolicy of any other cluster's instances.
 func BackupNetworkPolicy(cluster string) string { return cluster + ".backup" }

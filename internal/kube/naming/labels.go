@@ -40,6 +40,8 @@ const (
 	AnnotationPaused = Group + "/paused"
 	// AnnotationCreatedBy is the user who created a cluster, backup, schedule or restore, as the webhook saw it.
 	AnnotationCreatedBy = Group + "/created-by"
+	// AnnotationRun records that a backup or a restore has started, and then its result.
+	AnnotationRun = Group + "/run"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
 	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).

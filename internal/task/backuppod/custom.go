@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -22,6 +23,7 @@ import (
 const (
 	// labelAzureIdentity makes the webhook of Microsoft Entra Workload ID give a pod its token.
 	labelAzureIdentity     = "azure.workload.identity/use"
+	labelNoVeleroBackup    = "velero.io/exclude-from-backup"
 	annotationDoNotDisrupt = "karpenter.sh/do-not-disrupt"
 	annotationSafeToEvict  = "cluster-autoscaler.kubernetes.io/safe-to-evict"
 )
@@ -82,13 +84,9 @@ func envVar(v mysqlv1.EnvVar) corev1.EnvVar {
 
 // podMeta returns the labels and annotations of the pod.
 func (p Pod) podMeta(files *layout) metav1.ObjectMeta {
-	var meta metav1.ObjectMeta
+	meta := metav1.ObjectMeta{Annotations: p.evictionAnnotations(files)}
 	if slices.ContainsFunc(files.task.Stores, usesAzureIdentity) {
 		metav1.SetMetaDataLabel(&meta, labelAzureIdentity, "true")
-	}
-	// These Jobs run for hours and start again after an eviction. The archiver would keep its node forever.
-	if p.needsMySQL() {
-		meta.Annotations = map[string]string{annotationDoNotDisrupt: "true", annotationSafeToEvict: "false"}
 	}
 	// Reserved keys can be stored while no webhook answers. naming.LabelCluster would add the pod to the Services.
 	given := ptr.Deref(p.customization(), mysqlv1.BackupPods{})
@@ -109,6 +107,24 @@ func (p Pod) podMeta(files *layout) metav1.ObjectMeta {
 		meta.Labels[naming.LabelUsesPVC(pvc)] = "true"
 	}
 	return inherit(p.Cluster, meta)
+}
+
+// evictionAnnotations keeps autoscalers from evicting the Jobs that run for hours and would start again. It lets them
+// evict the other pods, of which the archiver would keep its node forever.
+func (p Pod) evictionAnnotations(files *layout) map[string]string {
+	switch {
+	case !p.needsMySQL():
+		var local []string
+		for _, volume := range files.volumes {
+			if volume.EmptyDir != nil {
+				local = append(local, volume.Name)
+			}
+		}
+		return map[string]string{resources.AnnotationEvictableVolumes: strings.Join(local, ",")}
+	case len(files.pvcs) > 0: // GKE Autopilot refuses annotationSafeToEvict on a pod with pod affinity
+		return map[string]string{annotationDoNotDisrupt: "true"}
+	}
+	return map[string]string{annotationDoNotDisrupt: "true", annotationSafeToEvict: "false"}
 }
 
 func usesAzureIdentity(store task.Store) bool {

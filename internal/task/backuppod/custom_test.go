@@ -66,7 +66,7 @@ func TestPodsGetTheUsersVariablesAndMetadata(t *testing.T) {
 		}}},
 	})
 	wantSame(t, "Secrets", backuppod.RequiredSecrets(p), []backuppod.Secret{{Name: "proxy", Keys: []string{"url"}}})
-	wantSame(t, "annotations", template.Annotations, map[string]string{"note": "text"})
+	wantSame(t, "annotations", template.Annotations, map[string]string{"note": "text", resources.AnnotationEvictableVolumes: "work,tmp"})
 	labels := template.Labels
 	wantSame(t, "labels", []string{labels["team"], labels[naming.LabelCluster], labels[naming.LabelTask]},
 		[]string{"db", "", string(task.KindDelete)})
@@ -100,13 +100,15 @@ func TestOperatorsProxyReachesOnlyPodsThatNeedIt(t *testing.T) {
 func TestAutoscalersKeepLongJobsButNotTheArchiver(t *testing.T) {
 	const karpenter, autoscaler = "karpenter.sh/do-not-disrupt", "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	for _, kind := range []task.Kind{task.KindBackup, task.KindRestore, task.KindDrill} {
-		template, _ := build(t, newPod(t, kind))
+		p := newPod(t, kind)
+		p.Paths = []mysqlv1.StoragePath{"s3://bucket"}
+		template, _ := build(t, p)
 		wantSame(t, string(kind), template.Annotations, map[string]string{karpenter: "true", autoscaler: "false"})
 	}
 	p := newPod(t, task.KindBackup)
 	archiver, err := backuppod.Archiver(resources.Input{Cluster: p.Cluster, Platform: p.Platform})
-	if err != nil || len(archiver.Spec.Template.Annotations) > 0 {
-		t.Errorf("archiver = %+v, %v; want no annotations", archiver, err)
+	if err != nil || archiver.Spec.Template.Annotations[karpenter]+archiver.Spec.Template.Annotations[autoscaler] != "" {
+		t.Errorf("archiver = %+v, %v; want it to be evictable", archiver, err)
 	}
 	p.Cluster.Spec.Backup = &mysqlv1.BackupSpec{Pods: &mysqlv1.BackupPods{Annotations: map[string]string{karpenter: "false"}}}
 	template, _ := build(t, p)

@@ -64,10 +64,21 @@ func matching(labels map[string]string) *metav1ac.LabelSelectorApplyConfiguratio
 	return metav1ac.LabelSelector().WithMatchLabels(labels)
 }
 
+// Service returns the headless Service of a cluster's backup pods. They are dialed by address, and a service mesh
+// uses mutual TLS and the declared protocol only for an address that belongs to a Service.
+func Service(c *mysqlv1.MySQLCluster) *corev1ac.ServiceApplyConfiguration {
+	s := agentService(c, naming.ServiceTasks(c.Name), Selector(c.Name), naming.PortNameMySQL, naming.PortMySQL)
+	s.Spec.WithClusterIP(corev1.ClusterIPNone).WithPublishNotReadyAddresses(true).WithPorts(servicePort("status", task.StatusPort))
+	return s
+}
+
+func servicePort(name string, number int32) *corev1ac.ServicePortApplyConfiguration {
+	return resources.ServicePort(name, number).WithTargetPort(intstr.FromInt32(number))
+}
+
 func agentService(c *mysqlv1.MySQLCluster, name string, selector map[string]string, portName string, number int32) *corev1ac.ServiceApplyConfiguration {
-	port := corev1ac.ServicePort().WithName(portName).WithProtocol(corev1.ProtocolTCP).WithPort(number).WithTargetPort(intstr.FromInt32(number))
 	return resources.Inherit(c, corev1ac.Service(name, c.Namespace)).
 		WithLabels(resources.Labels(c)).
 		WithOwnerReferences(resources.Owner(c)).
-		WithSpec(corev1ac.ServiceSpec().WithSelector(selector).WithPorts(port))
+		WithSpec(corev1ac.ServiceSpec().WithSelector(selector).WithPorts(servicePort(portName, number)))
 }

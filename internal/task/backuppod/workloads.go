@@ -10,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	metav1ac "k8s.io/client-go/applyconfigurations/meta/v1"
@@ -33,6 +34,8 @@ const (
 // Job returns a Job that runs the task once. The caller decides about retries. Unless the pod has a Deadline, the Job
 // has no time limit: the task ends itself when it makes no progress.
 func Job(p Pod) (*batchv1.Job, error) {
+	// A Job that a restore of the namespace brought back would run again, with no owner to stop it.
+	p.Labels = labels.Merge(p.Labels, labels.Set{labelNoVeleroBackup: "true"})
 	template, err := p.template()
 	if err != nil {
 		return nil, err

@@ -57,21 +57,20 @@ func (o Observation) WithStartTimeout(job *batchv1.Job, now time.Time) Observati
 	return Failed("the pod of Job %s did not start within %s: %s", job.Name, StartTimeout, o.Waiting)
 }
 
-// Observe returns the state of a Job's task. The reader must be uncached: the operator's cache holds neither backup
-// pods nor events.
-func Observe(ctx context.Context, reader client.Reader, fetch Fetcher, job *batchv1.Job) (Observation, error) {
-	pod, err := NewestPod(ctx, reader, job.Namespace, map[string]string{batchv1.ControllerUidLabel: string(job.UID)})
+// observe returns the state of a Job's task.
+func (r Runner) observe(ctx context.Context, job *batchv1.Job) (Observation, error) {
+	pod, err := NewestPod(ctx, r.Uncached, job.Namespace, map[string]string{batchv1.ControllerUidLabel: string(job.UID)})
 	if err != nil {
 		return Observation{}, err
 	}
 	if o, ended := jobResult(job, pod); ended {
-		return o, nil
+		return o, r.stopSidecars(ctx, pod)
 	}
 	if pod != nil {
-		return ObservePod(ctx, reader, fetch, pod)
+		return ObservePod(ctx, r.Uncached, r.Fetcher, pod)
 	}
 	// A quota or Pod Security refuses the pod itself, so only an event of the Job has the cause.
-	warning, err := latestWarning(ctx, reader, job.Namespace, job.UID)
+	warning, err := latestWarning(ctx, r.Uncached, job.Namespace, job.UID)
 	return Observation{Waiting: cmp.Or(warning, "the pod has not been created")}, err
 }
 

@@ -43,7 +43,7 @@ func jobResult(job *batchv1.Job, pod *corev1.Pod) (o Observation, ended bool) {
 		return Failed("Job %s did not finish before its deadline", job.Name), true
 	case jobCondition(job, batchv1.JobComplete) != nil:
 		return Observation{Finished: true, Succeeded: true}, true
-	case pod != nil && pod.Status.Phase == corev1.PodFailed:
+	case pod != nil && pod.Status.Phase == corev1.PodFailed, outlivesTask(pod):
 		return podFailure(pod), true
 	case failed != nil:
 		return Failed("the pod of Job %s was deleted before it finished", job.Name), true
@@ -54,13 +54,16 @@ func jobResult(job *batchv1.Job, pod *corev1.Pod) (o Observation, ended bool) {
 // podFailure explains a failed pod. A disruption comes first, because the task itself then only reports that it was
 // interrupted.
 func podFailure(pod *corev1.Pod) Observation {
-	if pod.Status.Reason != "" {
+	if pod.Status.Reason != "" && !sidecarsStopped(pod) {
 		return Failed("pod %s was stopped (%s): %s", pod.Name, pod.Status.Reason, pod.Status.Message)
 	}
 	for _, c := range pod.Status.Conditions {
 		if c.Type == corev1.DisruptionTarget && c.Status == corev1.ConditionTrue {
 			return Failed("pod %s was evicted (%s): %s", pod.Name, c.Reason, c.Message)
 		}
+	}
+	if exit := taskState(pod).Terminated; exit != nil { // a sidecar that was stopped has an exit code too
+		return Observation{Finished: true, Status: exitStatus(naming.ContainerTask, exit)}
 	}
 	for _, container := range containers(pod) {
 		if exit := container.State.Terminated; exit != nil && exit.ExitCode != 0 {

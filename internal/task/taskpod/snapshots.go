@@ -127,7 +127,7 @@ func (o Observation) hasFailure() bool { return o.Finished && !o.Succeeded || o.
 // observeCurrent observes a Job. A failure may be that of a Job which has been restarted and is still in the cache, so
 // it is confirmed with the Job that the API server has.
 func (r Runner) observeCurrent(ctx context.Context, job *batchv1.Job) (Observation, error) {
-	o, err := Observe(ctx, r.Uncached, r.Fetcher, job)
+	o, err := r.observe(ctx, job)
 	if err != nil || !o.hasFailure() {
 		return o, err
 	}
@@ -139,7 +139,7 @@ func (r Runner) observeCurrent(ctx context.Context, job *batchv1.Job) (Observati
 		return o, nil
 	}
 	*job = *current
-	return Observe(ctx, r.Uncached, r.Fetcher, job)
+	return r.observe(ctx, job)
 }
 
 // awaitVolume decides about a pod that has not started. Only a failure to provision its volume is the snapshot's fault.

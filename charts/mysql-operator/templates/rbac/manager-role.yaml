@@ -9,6 +9,7 @@ rules:
   - configmaps
   - persistentvolumeclaims
   - secrets
+  - serviceaccounts
   - services
   verbs:
   - create
@@ -53,16 +54,6 @@ rules:
   - pods/resize
   verbs:
   - patch
-- apiGroups:
-  - ""
-  resources:
-  - serviceaccounts
-  verbs:
-  - create
-  - get
-  - list
-  - patch
-  - watch
 - apiGroups:
   - admissionregistration.k8s.io
   resourceNames:
@@ -192,7 +183,6 @@ rules:
   - mysql.keelson.dev
   resources:
   - mysqlbackupschedules
-  - mysqlrestores
   verbs:
   - get
   - list
@@ -202,6 +192,7 @@ rules:
   resources:
   - mysqlclusters
   - mysqldatabases
+  - mysqlrestores
   - mysqltablerestores
   - mysqlusers
   verbs:

@@ -3,37 +3,32 @@
 package router
 
 import (
-	"maps"
 	"os"
-	"slices"
 	"strings"
 	"testing"
 
 	networkingv1 "k8s.io/api/networking/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 )
 
-func TestDocumentedMeshPoliciesCoverEveryIsolatedPod(t *testing.T) {
-	_, section, _ := strings.Cut(string(must(os.ReadFile("../../../../docs/configuration.md"))), "### Service mesh")
+func TestDocumentedMeshPolicyCoversEveryIsolatedPod(t *testing.T) {
+	_, section, _ := strings.Cut(string(must(os.ReadFile("../../../../docs/platforms.md"))), "## Service meshes")
 	_, block, _ := strings.Cut(section, "```yaml")
 	block, _, _ = strings.Cut(block, "```")
-	in := input(t, "{}")
-	in.Cluster.Name = "my-cluster"
-	closed := append(must(NetworkPolicies(in.Cluster)), must(resources.NetworkPolicy(in)), backuppod.NetworkPolicy(in))
-	for document := range strings.SplitSeq(block, "---") {
-		var mesh networkingv1.NetworkPolicy
-		if err := yaml.UnmarshalStrict([]byte(document), &mesh); err != nil {
-			t.Fatal(err)
-		}
-		closed = slices.DeleteFunc(closed, func(p *policy) bool {
-			return maps.Equal(p.Spec.PodSelector.MatchLabels, mesh.Spec.PodSelector.MatchLabels) &&
-				mesh.Spec.Ingress[0].Ports[0].Port.IntValue() == 15008
-		})
+	var mesh networkingv1.NetworkPolicy
+	if err := yaml.UnmarshalStrict([]byte(block), &mesh); err != nil {
+		t.Fatal(err)
 	}
-	for _, p := range closed {
-		t.Errorf("the manual does not open the mesh's port on the pods of NetworkPolicy %s", *p.Name)
+	in := input(t, "{}")
+	for _, pod := range []labels.Set{
+		podLabels(in.Cluster), must(resources.StatefulSet(in, nil)).Spec.Template.Labels, must(backuppod.Archiver(in)).Spec.Template.Labels,
+	} {
+		if !labels.SelectorFromSet(mesh.Spec.PodSelector.MatchLabels).Matches(pod) || mesh.Spec.Ingress[0].Ports[0].Port.IntValue() != 15008 {
+			t.Errorf("the manual does not open the mesh's port on pods with the labels %v", pod)
+		}
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -28,13 +29,10 @@ func ConfigMap(c *mysqlv1.MySQLCluster, config string) *corev1ac.ConfigMapApplyC
 
 // Service returns the Service that clients connect to.
 func Service(c *mysqlv1.MySQLCluster) *corev1ac.ServiceApplyConfiguration {
-	port := func(name string, number int32) *corev1ac.ServicePortApplyConfiguration {
-		return corev1ac.ServicePort().WithName(name).WithProtocol(corev1.ProtocolTCP).WithPort(number).WithTargetPort(intstr.FromString(name))
-	}
 	return owned(c, corev1ac.Service(naming.Router(c.Name), c.Namespace)).
 		WithSpec(corev1ac.ServiceSpec().
 			WithSelector(Selector(c)).
-			WithPorts(port(portWrites, naming.PortRouterWrites), port(portReads, naming.PortRouterReads)))
+			WithPorts(resources.ServicePort(portWrites, naming.PortRouterWrites), resources.ServicePort(portReads, naming.PortRouterReads)))
 }
 
 // PodDisruptionBudget allows one eviction at a time, so that a single router does not block a node drain.

@@ -48,11 +48,12 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: run,bin,tmp
         mysql.keelson.dev/config-hash: 494ab875790e6837
         mysql.keelson.dev/revision: 98db65895b
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4","config":{"a_first":"1","max_connections":"500"}}'
-        mysql.keelson.dev/template-hash: b673e70b18c067df
+        mysql.keelson.dev/template-hash: 1c598fe4055d5750
         note: mine
       labels:
         app.kubernetes.io/component: database
@@ -323,14 +324,21 @@ metadata:
 spec:
   clusterIP: None
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
-  - name: manager
+  - appProtocol: tcp
+    name: manager
     port: 8443
     protocol: TCP
     targetPort: manager
+  - appProtocol: tcp
+    name: probes
+    port: 8080
+    protocol: TCP
+    targetPort: probes
   publishNotReadyAddresses: true
   selector:
     mysql.keelson.dev/cluster: db
@@ -355,7 +363,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
@@ -381,7 +390,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
@@ -409,7 +419,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql

@@ -48,11 +48,12 @@ spec:
   template:
     metadata:
       annotations:
+        cluster-autoscaler.kubernetes.io/safe-to-evict-local-volumes: run,bin,tmp
         mysql.keelson.dev/config-hash: c9a6d85e88196629
         mysql.keelson.dev/revision: c9a6d85e88
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4"}'
-        mysql.keelson.dev/template-hash: b0ef2f8ffc3e8e5d
+        mysql.keelson.dev/template-hash: a664e87d26e91705
       labels:
         app.kubernetes.io/component: database
         app.kubernetes.io/managed-by: keelson-mysql-operator
@@ -281,14 +282,21 @@ metadata:
 spec:
   clusterIP: None
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
-  - name: manager
+  - appProtocol: tcp
+    name: manager
     port: 8443
     protocol: TCP
     targetPort: manager
+  - appProtocol: tcp
+    name: probes
+    port: 8080
+    protocol: TCP
+    targetPort: probes
   publishNotReadyAddresses: true
   selector:
     mysql.keelson.dev/cluster: db
@@ -313,7 +321,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
@@ -339,7 +348,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql
@@ -367,7 +377,8 @@ metadata:
     uid: 11111111-2222-3333-4444-555555555555
 spec:
   ports:
-  - name: mysql
+  - appProtocol: tcp
+    name: mysql
     port: 3306
     protocol: TCP
     targetPort: mysql

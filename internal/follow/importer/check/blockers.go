@@ -64,6 +64,10 @@ func binlogBlockers(s Source) (f findings) {
 		"the source is a replica whose binlogs omit replicated writes; enable log_replica_updates, or import its primary")
 	f.addIf(s.BinlogError != "", "the source's current binlog is purged or unreadable; if its file was deleted, run FLUSH BINARY LOGS (%s)",
 		s.BinlogError)
+	return append(f, retentionBlockers(s)...)
+}
+
+func retentionBlockers(s Source) (f findings) {
 	_, size := s.tables(func(Table) bool { return true })
 	hours := size/slowCopy/hour + 1
 	const short = "the source's binlogs would be purged before the cluster has caught up; "
@@ -74,6 +78,8 @@ func binlogBlockers(s Source) (f findings) {
 	}
 	seconds, days := s.number("binlog_expire_logs_seconds"), s.number("expire_logs_days")
 	purges := s.Variables["binlog_expire_logs_auto_purge"] != "OFF"
+	_, azure := s.Variables["aad_auth_only"] // only Azure Database for MySQL has this variable
+	f.addIf(azure && seconds == 0, short+"on Azure, binlog_expire_logs_seconds=0 purges them at once, so set it to at least %d", hours*hour)
 	f.addIf(purges && seconds > 0 && seconds < hours*hour, short+"set binlog_expire_logs_seconds to at least %d", hours*hour)
 	f.addIf(purges && days > 0 && days*24 < hours, short+"set expire_logs_days to at least %d", hours/24+1)
 	return f
@@ -131,6 +137,7 @@ func Method(s Source, c Cluster) (method, whyNoClone string) {
 	f.addIf(!s.ClonePlugin, "it lacks the clone plugin")
 	f.addIf(!accounts.Global(s.Grants...).Has("BACKUP_ADMIN"), "the account lacks BACKUP_ADMIN")
 	f.addIf(c.VerifiesSource, "the clone plugin would not verify its certificate")
+	f.addIf(strings.Contains(c.SourceHost, ":"), "the clone plugin needs a host name in place of an IPv6 address")
 	f.addIf(!s.On("gtid_mode"), "it has no GTIDs")
 	f.addIf(s.Replicates, "a clone would contain the password of its replication channel")
 	f.addIf(s.Variables["innodb_page_size"] != cmp.Or(c.Fixed["innodb_page_size"], "16384"), "innodb_page_size differs")

@@ -27,6 +27,9 @@ func TestEachBlockerNamesItsRemedy(t *testing.T) {
 		"an account without them": func(s *Source, _ *Cluster) {
 			s.Grants = append(s.Grants, "REVOKE SELECT ON `hr`.* FROM `importer`@`%`")
 		},
+		"purges them at once": func(s *Source, _ *Cluster) {
+			s.Variables["aad_auth_only"], s.Variables["binlog_expire_logs_seconds"] = "OFF", "0"
+		},
 		"restart it with log_bin":     func(s *Source, _ *Cluster) { s.Variables["log_bin"] = "OFF" },
 		"a later version":             func(s *Source, _ *Cluster) { s.Version.Major = 9 },
 		`lower_case_table_names: "1"`: func(s *Source, _ *Cluster) { s.Variables["lower_case_table_names"] = "2" },
@@ -61,6 +64,7 @@ func TestCloneIsChosenOnlyIfItIsCompleteAndSafe(t *testing.T) {
 		"a later patch": func(s *Source, _ *Cluster) { s.Version.Patch++ },
 		"no GTIDs":      func(s *Source, _ *Cluster) { s.Variables["gtid_mode"] = "ON_PERMISSIVE" },
 		"a channel":     func(s *Source, _ *Cluster) { s.Replicates = true },
+		"IPv6 address":  func(_ *Source, c *Cluster) { c.SourceHost = "fd00::1" },
 		"verified TLS":  func(_ *Source, c *Cluster) { c.VerifiesSource = true },
 		"the user":      func(_ *Source, c *Cluster) { c.Method = Logical },
 	} {

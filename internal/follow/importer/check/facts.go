@@ -76,6 +76,8 @@ type Cluster struct {
 	RequiresTLS     bool
 	// VerifiesSource is true if the source's certificate must be verified.
 	VerifiesSource bool
+	// SourceHost is the name or the address of the source.
+	SourceHost string
 	// Method is Clone, Logical, or anything else to choose automatically.
 	Method string
 	// Accepted is spec.import.acceptDifferences.

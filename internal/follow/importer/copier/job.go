@@ -117,6 +117,7 @@ func (j *job) check(ctx context.Context) error {
 	j.cluster = check.Cluster{
 		Version: own, Config: t.Import.Config, Fixed: t.Cluster.Settings, VolumeBytes: t.Import.VolumeBytes,
 		Database: t.Cluster.Database, Owner: t.Cluster.Owner, RequiresTLS: t.Import.RequiresTLS, Method: t.Import.Method,
+		SourceHost:     t.External.Host,
 		VerifiesSource: strings.HasPrefix(t.External.SSLMode, "VERIFY_"), Accepted: t.Import.AcceptDifferences,
 	}
 	credentials, err := outside.ReadCredentials(t)

@@ -138,11 +138,13 @@ metadata:
     uid: uid
 spec:
   ports:
-  - name: writes
+  - appProtocol: tcp
+    name: writes
     port: 3306
     protocol: TCP
     targetPort: writes
-  - name: reads
+  - appProtocol: tcp
+    name: reads
     port: 3307
     protocol: TCP
     targetPort: reads
