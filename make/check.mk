@@ -15,6 +15,10 @@ check: drift vet lint lint-modules lint-api lint-proto lint-kustomize lint-chart
 check-ahead: $(foreach tool,operator-sdk golangci-lint kube-api-linter buf kustomize kube-score crd-ref-docs actionlint \
 	govulncheck vulndb controller-gen kubebuilder helm opm,$(TOOL_$(tool))) vet lint lint-modules lint-api
 
+.PHONY: check-macos
+check-macos: ## Compile the programs for macOS.
+	GOOS=darwin GOARCH=arm64 go build ./cmd/...
+
 .PHONY: fmt
 fmt: $(TOOL_golangci-lint) ## Format the code.
 	$(TOOL_golangci-lint) fmt ./...

@@ -28,9 +28,9 @@ export MYSQL_IMAGE PAUSE_IMAGE
 
 # FAST=1 detects dead nodes sooner, OPEN=1 disables NetworkPolicies, and PROXY_SYNC shortens kube-proxy's sync interval.
 .PHONY: cluster-up
-cluster-up: ## Start a Kubernetes cluster on this machine, as root (NODES=3, ADDONS=…, KUBERNETES=…, FAST=1, OPEN=1, PROXY_SYNC=50ms).
+cluster-up: ## Start a Kubernetes cluster on this machine, as root (NODES=3, ADDONS=…, KUBERNETES=…, FAST=1, OPEN=1, STRICT=1, PROXY_SYNC=50ms).
 	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) up --nodes $(NODES) --kubernetes '$(KUBERNETES)' --addons '$(ADDONS)' \
-		$(if $(FAST),--fast) $(if $(OPEN),--open) $(if $(PROXY_SYNC),--proxy-sync $(PROXY_SYNC))
+		$(if $(FAST),--fast) $(if $(OPEN),--open) $(if $(STRICT),--strict) $(if $(PROXY_SYNC),--proxy-sync $(PROXY_SYNC))
 
 .PHONY: cluster-down
 cluster-down: ## Stop the cluster. Its data is kept unless PURGE=1.

@@ -17,8 +17,16 @@ on_cluster = hack/on-cluster '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(1)'
 ##@ On a real Kubernetes cluster
 
 .PHONY: quickstart
-quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; KUBECONTEXT=… IMAGE_REGISTRY=… for an existing Kubernetes cluster).
+quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; ROUTER=1; KIND=… for kind; KUBECONTEXT=… IMAGE_REGISTRY=… for an existing Kubernetes cluster).
 	KUBECONTEXT='$(KUBECONTEXT)' IMAGE_REGISTRY='$(if $(KUBECONTEXT),$(IMAGE_REGISTRY))' hack/quickstart
+
+KIND_VERSION := v0.33.0
+
+.PHONY: test-kind
+test-kind: docker-daemon ## Run the quickstart on a new kind cluster, with the official MySQL and HAProxy images.
+	GOBIN='$(ROOT)/_output/kind' go install sigs.k8s.io/kind@$(KIND_VERSION)
+	export PATH="$(ROOT)/_output/kind:$$PATH" KUBECONFIG='$(ROOT)/_output/kind/kubeconfig'; kind create cluster --name keelson-test; \
+	trap 'kind delete cluster --name keelson-test' EXIT; $(MAKE) --no-print-directory quickstart KIND=keelson-test ROUTER=1
 
 E2E_GROUPS := $(shell awk '/^[a-z]/ {print "e2e-" $$1}' test/e2e/groups.txt)
 # group_tests is the pattern for the tests of the target's group.
@@ -49,6 +57,7 @@ e2e-lifecycle: ## Test rolling updates, online changes, scaling and read replica
 e2e-access: ## Test drivers, TLS, users, tenants, the plugin and the tutorial.
 e2e-backup: ## Test backups and restores.
 e2e-snapshots: ## Test VolumeSnapshot backups.
+e2e-platforms: ## Test the restore of a namespace, a full node and a blocked restore.
 e2e-router: ## Test the router.
 e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
 e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator; needs micromamba.
@@ -66,6 +75,13 @@ $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
 e2e-heavy: ## Run all e2e-heavy-* groups.
 	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(filter e2e-heavy-%,$(E2E_GROUPS))
 
+STRICT_TESTS := ^Test(Core|Router\b|Platform)
+
+.PHONY: e2e-strict
+e2e-strict: ## Run the core, router and platform tests on a development cluster with the strict profile (TESTS=…).
+	trap '$(DEVCLUSTER) --name strict down --purge' EXIT; \
+	$(MAKE) --no-print-directory e2e-platforms DEVCLUSTER_NAME=strict STRICT=1 E2E_KUBECONFIG= TESTS='$(or $(TESTS),$(STRICT_TESTS))'
+
 SECOND_CLUSTER = $(DEVCLUSTER_NAME)-west
 
 e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions, also on a second development cluster.
@@ -76,7 +92,7 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 e2e-upgrade e2e-rollback e2e-import e2e-sites e2e-heavy-migrations: export LOAD_MYSQL_VERSIONS = 1
 e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
-e2e-import e2e-router bench-router bench-autopilot: export LOAD_ROUTER = 1
+e2e-import e2e-router e2e-platforms bench-router bench-autopilot: export LOAD_ROUTER = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
 e2e-import e2e-heavy-migrations: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin

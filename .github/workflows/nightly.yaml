@@ -9,7 +9,7 @@ permissions: {}
 
 jobs:
   fuzz:
-    name: make fuzz
+    name: make check-macos and fuzz
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     permissions:
@@ -21,6 +21,7 @@ jobs:
       - uses: actions/setup-go@4b73464bb391d4059bd26b0524d20df3927bd417 # v6.3.0
         with:
           go-version-file: go.mod
+      - run: make check-macos
       - run: make fuzz FUZZTIME=5m
 
   slow:

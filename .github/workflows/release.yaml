@@ -8,8 +8,14 @@ on:
 permissions: {}
 
 jobs:
+  kind:
+    uses: ./.github/workflows/kind.yaml
+    permissions:
+      contents: read
+
   release:
     name: Images, manifests, chart and plugin
+    needs: kind
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     permissions:

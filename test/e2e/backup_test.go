@@ -297,6 +297,11 @@ func applyManifests(t *testing.T, ns, name string) {
 	t.Helper()
 	text, err := os.ReadFile("../../cmd/manager/testdata/manifests/" + name)
 	must(t, err)
+	createAll(t, ns, text)
+}
+
+func createAll(t *testing.T, ns string, text []byte) {
+	t.Helper()
 	for document := range bytes.SplitSeq(text, []byte("\n---\n")) {
 		object := &unstructured.Unstructured{}
 		must(t, yaml.Unmarshal(document, object))

@@ -55,6 +55,9 @@ func namespace(t *testing.T) string {
 			t.Errorf("delete namespace: %v", err)
 		}
 	})
+	if isStrict() {
+		denyByDefault(t, ns.Name)
+	}
 	return ns.Name
 }
 
@@ -167,7 +170,7 @@ func dump(ctx context.Context, t *testing.T, ns string) {
 	for _, p := range list.Items {
 		t.Logf("pod %s: %s %+v", p.Name, p.Status.Phase, p.Status.ContainerStatuses)
 		lines := int64(40)
-		log, err := env.Core.CoreV1().Pods(ns).GetLogs(p.Name, &corev1.PodLogOptions{TailLines: &lines}).DoRaw(ctx)
+		log, err := env.Core.CoreV1().Pods(ns).GetLogs(p.Name, &corev1.PodLogOptions{Container: p.Spec.Containers[0].Name, TailLines: &lines}).DoRaw(ctx)
 		t.Logf("log of %s (%v):\n%s", p.Name, err, log)
 	}
 	dumpLogs(ctx, t, naming.OperatorNamespace)

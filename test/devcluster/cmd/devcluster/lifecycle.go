@@ -48,6 +48,7 @@ func upCommand(g *global) *cobra.Command {
 	}
 	cmd.Flags().IntVar(&f.nodes, "nodes", 3, "number of nodes, 1 to 7")
 	cmd.Flags().BoolVar(&f.choices.Fast, "fast", false, "detect a dead node in 10 s (default 50) and a resized PVC in 10 s (default 90)")
+	cmd.Flags().BoolVar(&f.choices.Strict, "strict", false, "give a new cluster IPv6, another domain, assigned UIDs, owner reference enforcement and injected sidecars")
 	cmd.Flags().BoolVar(&f.choices.Open, "open", false, "do not enforce NetworkPolicies, which uses a lot of CPU whenever pod labels change")
 	cmd.Flags().DurationVar(&f.choices.ProxySync, "proxy-sync", 0, "minimum interval between kube-proxy syncs (default 1s)")
 	cmd.Flags().StringVar(&f.kubernetes, "kubernetes", "",

@@ -37,12 +37,12 @@ func enableAddons(c layout.Cluster, programs []string) error {
 
 // renderAddons returns the manifests of the add-ons. Those of metrics-server are included only if it is enabled: an
 // APIService without a server would block the deletion of namespaces.
-func renderAddons(c layout.Cluster) (string, error) {
+func renderAddons(c layout.Cluster, pause string) (string, error) {
 	ca, err := os.ReadFile(c.Path("pki", "ca.crt"))
 	if err != nil {
 		return "", fmt.Errorf("read CA certificate: %w", err)
 	}
-	t, err := template.ParseFS(manifests, "manifests/addons.yaml")
+	t, err := template.ParseFS(manifests, "manifests/addons.yaml", "manifests/strict.yaml")
 	if err != nil {
 		return "", fmt.Errorf("parse manifests: %w", err)
 	}
@@ -51,6 +51,7 @@ func renderAddons(c layout.Cluster) (string, error) {
 		return err == nil
 	}
 	values := map[string]any{
+		"Strict": c.Strict(), "Pause": pause,
 		"DNS": c.DNSService().String(), "Plane": c.PlaneAddress().String(),
 		"CA": base64.StdEncoding.EncodeToString(ca), "CSI": components.CSIName,
 		"Metrics": enabled(components.AddonMetricsServer), "Snapshots": enabled(components.SnapshotController),

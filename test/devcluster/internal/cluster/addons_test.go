@@ -34,7 +34,7 @@ func TestMetricsAPIIsRegisteredOnlyWithItsAddon(t *testing.T) {
 		if err := enableAddons(c, step.programs); err != nil {
 			t.Fatalf("%s: %v", step.name, err)
 		}
-		text, err := renderAddons(c)
+		text, err := renderAddons(c, "pause")
 		if err != nil {
 			t.Fatalf("%s: %v", step.name, err)
 		}

@@ -50,9 +50,18 @@ func (m *Manager) findAlive(text string) (target, error) {
 	return t, nil
 }
 
+// findWithIPv4 is findAlive for the network faults, whose rules would not match IPv6 packets.
+func (m *Manager) findWithIPv4(text string) (target, error) {
+	t, err := m.findAlive(text)
+	if err == nil && t.cluster.Strict() {
+		err = fmt.Errorf("%w: the strict profile has no network faults: use another cluster", layout.ErrArgument)
+	}
+	return t, err
+}
+
 // Partition isolates a node from the given peers, or from everything if there are none.
 func (m *Manager) Partition(ctx context.Context, node string, cut network.Cut, from []string) error {
-	t, err := m.findAlive(node)
+	t, err := m.findWithIPv4(node)
 	if err != nil {
 		return err
 	}

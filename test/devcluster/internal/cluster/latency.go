@@ -41,7 +41,7 @@ func (m *Manager) Slow(ctx context.Context, node string, l network.Latency) erro
 	if err := l.Check(); err != nil {
 		return err
 	}
-	t, err := m.findAlive(node)
+	t, err := m.findWithIPv4(node)
 	if err != nil {
 		return err
 	}

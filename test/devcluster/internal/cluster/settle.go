@@ -100,7 +100,7 @@ func (m *Manager) applyAddons(ctx context.Context, c layout.Cluster, crds []stri
 			return err
 		}
 	}
-	text, err := renderAddons(c)
+	text, err := renderAddons(c, m.Programs.Pause)
 	if err != nil {
 		return err
 	}

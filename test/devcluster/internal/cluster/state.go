@@ -106,7 +106,7 @@ func (m *Manager) place(slot int) layout.Cluster {
 
 // claim returns the cluster's layout, and allocates a slot if it has none. A cluster keeps its slot until it is purged,
 // because its certificates contain its addresses.
-func (m *Manager) claim() (layout.Cluster, error) {
+func (m *Manager) claim(wanted components.Choices) (layout.Cluster, error) {
 	slots, err := m.slots()
 	if err != nil {
 		return layout.Cluster{}, err
@@ -114,13 +114,13 @@ func (m *Manager) claim() (layout.Cluster, error) {
 	if slot, ok := slots[m.Name]; ok {
 		return m.place(slot), nil
 	}
-	for slot := range layout.Slots {
+	for slot := range layout.StrictSlot + 1 {
 		c := m.place(slot)
 		taken, err := network.Taken(c)
 		if err != nil {
 			return layout.Cluster{}, err
 		}
-		if !taken && !slices.Contains(values(slots), slot) {
+		if !taken && c.Strict() == wanted.Strict && !slices.Contains(values(slots), slot) {
 			slots[m.Name] = slot
 			return c, writeJSON(m.slotsFile(), slots)
 		}

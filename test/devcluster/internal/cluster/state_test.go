@@ -10,6 +10,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/components"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/layout"
 	"github.com/keelson-dev/mysql-operator/test/devcluster/internal/procid"
 )
@@ -26,16 +27,16 @@ func TestSlotIsKeptUntilPurge(t *testing.T) {
 	if _, err := a.Find(); !errors.Is(err, ErrNotRunning) {
 		t.Errorf("Find() of a cluster that does not exist = %v, want ErrNotRunning", err)
 	}
-	first, err := a.claim()
+	first, err := a.claim(components.Choices{})
 	if err != nil {
 		t.Fatal(err)
 	}
 	b := &Manager{State: a.State, Name: "b", Progress: io.Discard}
-	second, err := b.claim()
+	second, err := b.claim(components.Choices{})
 	if err != nil {
 		t.Fatal(err)
 	}
-	again, err := a.claim()
+	again, err := a.claim(components.Choices{})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"syscall"
 	"time"
 
@@ -45,7 +46,7 @@ func (m *Manager) Up(ctx context.Context, o Options) error {
 		return err
 	}
 	defer unlock()
-	c, err := m.claim()
+	c, err := m.claim(o.Choices)
 	if err != nil {
 		return err
 	}
@@ -227,7 +228,11 @@ func writeFiles(files map[string]string) error {
 		if err := os.MkdirAll(filepath.Dir(path), 0o755); err != nil {
 			return fmt.Errorf("create directory: %w", err)
 		}
-		if err := os.WriteFile(path, []byte(text), 0o644); err != nil {
+		mode := os.FileMode(0o644)
+		if strings.HasPrefix(text, "#!") {
+			mode = 0o755
+		}
+		if err := os.WriteFile(path, []byte(text), mode); err != nil {
 			return fmt.Errorf("write configuration: %w", err)
 		}
 	}

@@ -52,11 +52,11 @@ func Identities(c layout.Cluster) []pki.Identity {
 		plain(KubeletClient), plain(FrontProxy),
 		{
 			File: "apiserver", User: "kube-apiserver", IPs: []net.IP{plane, ip(c.APIService()), net.IPv4(127, 0, 0, 1)},
-			DNS: []string{"kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc.cluster.local", "localhost"},
+			DNS: []string{"kubernetes", "kubernetes.default", "kubernetes.default.svc", "kubernetes.default.svc." + c.Domain(), "localhost"},
 		},
 		{
 			File: MetricsServer.File, User: MetricsServer.User, IPs: []net.IP{plane},
-			DNS: []string{"metrics-server.kube-system.svc", "metrics-server.kube-system.svc.cluster.local"},
+			DNS: []string{"metrics-server.kube-system.svc", "metrics-server.kube-system.svc." + c.Domain()},
 		},
 	}
 	for _, client := range WithKubeconfig() {

@@ -46,6 +46,9 @@ func Node(c layout.Cluster, p Programs, n int, t Choices) nodeinit.Config {
 			}},
 		},
 	}
+	if c.Strict() {
+		config.Binds = append(config.Binds, nodeinit.Bind{Source: c.Path("sbin"), Target: "/usr/local/sbin"})
+	}
 	if !t.Open {
 		config.Services = append(config.Services, firewall(c, name))
 	}
@@ -57,7 +60,8 @@ func firewall(c layout.Cluster, node string) nodeinit.Service {
 	return nodeinit.Service{Name: AddonKubeRouter, After: containerdSocket, Args: []string{
 		AddonPath(c, AddonKubeRouter), "--kubeconfig", Kubeconfig(c, Addons), "--hostname-override", node,
 		"--run-firewall=true", "--run-router=false", "--run-service-proxy=false", "--run-loadbalancer=false",
-		"--service-cluster-ip-range", c.Services().String(), "--enable-ipv6=false", "--health-port=0",
+		"--service-cluster-ip-range", c.Services().String(), "--health-port=0",
+		"--enable-ipv6=" + strconv.FormatBool(c.Strict()), "--enable-ipv4=" + strconv.FormatBool(!c.Strict()),
 	}}
 }
 
@@ -75,16 +79,27 @@ func NodeFiles(c layout.Cluster, p Programs, n int, t Choices) map[string]string
 func PlaneFiles(c layout.Cluster) map[string]string {
 	mirror := fmt.Sprintf("server = \"http://%[1]s\"\n\n[host.\"http://%[1]s\"]\n  capabilities = [\"pull\", \"resolve\"]\n", c.Registry())
 	return map[string]string{
-		c.Path("Corefile"):                          fmt.Sprintf(corefile, Kubeconfig(c, Addons)),
+		c.Path("Corefile"):                          fmt.Sprintf(corefile, c.Domain(), Kubeconfig(c, Addons)),
+		c.Path("sbin", "ip6tables-restore"):         restoreIPv6Rules,
 		c.Path("resolv.conf"):                       "nameserver " + c.PlaneAddress().String() + "\n",
 		c.Path("certs.d", "_default", "hosts.toml"): mirror,
 	}
 }
 
+// restoreIPv6Rules corrects the IPv6 rules of kube-router 2.1.0, which omit the prefix of its sets' names and block
+// neighbor discovery.
+const restoreIPv6Rules = `#!/bin/sh
+case "$*" in *--version* | *--help*) exec /usr/sbin/ip6tables-restore "$@" ;; esac
+awk '/^:KUBE-ROUTER-INPUT / {firewall = 1}
+/^-A KUBE-ROUTER-(IN|OUT)PUT -p ipv6-icmp / {next}
+/^COMMIT/ && firewall {print "-I KUBE-ROUTER-INPUT -p ipv6-icmp -j ACCEPT"; print "-I KUBE-ROUTER-OUTPUT -p ipv6-icmp -j ACCEPT"}
+{gsub(/--match-set KUBE-/, "--match-set inet6:KUBE-"); print}' | /usr/sbin/ip6tables-restore "$@"
+`
+
 const corefile = `.:53 {
     errors
     ready 127.0.0.1:8181
-    kubernetes cluster.local in-addr.arpa ip6.arpa {
+    kubernetes %s in-addr.arpa ip6.arpa {
         kubeconfig %s
         pods insecure
         ttl 5
@@ -130,15 +145,15 @@ authentication: {anonymous: {enabled: false}, webhook: {enabled: true}, x509: {c
 authorization: {mode: Webhook}
 tlsCertFile: %[2]s/%[3]s.crt
 tlsPrivateKeyFile: %[2]s/%[3]s.key
-clusterDNS: [%[4]s]
-clusterDomain: cluster.local
+clusterDNS: ["%[4]s"]
+clusterDomain: %[7]s
 resolvConf: %[5]s
 containerRuntimeEndpoint: unix://%[6]s
 # The nodes share the host's disk: what fills it up is hardly ever on the node that would evict its pods.
 evictionHard: {imagefs.available: "1%%", nodefs.available: "1%%"}
 imageGCHighThresholdPercent: 100
 failSwapOn: false
-`, c.Cgroup(name), c.Path("pki"), name, c.DNSService(), c.Path("resolv.conf"), containerdSocket)
+`, c.Cgroup(name), c.Path("pki"), name, c.DNSService(), c.Path("resolv.conf"), containerdSocket, c.Domain())
 	if t.Fast {
 		text += "nodeStatusUpdateFrequency: 2s\nnodeLeaseDurationSeconds: 8\nsyncFrequency: 5s\n"
 	}
@@ -150,7 +165,7 @@ failSwapOn: false
 func cni(c layout.Cluster, n int) string {
 	return fmt.Sprintf(`{"cniVersion": "1.0.0", "name": "keelson", "plugins": [
   {"type": "ptp", "ipMasq": false, "ipam": {"type": "host-local", "dataDir": "/run/cni-ipam",
-    "ranges": [[{"subnet": "%s"}]], "routes": [{"dst": "0.0.0.0/0"}]}},
+    "ranges": [[{"subnet": "%s"}]], "routes": [{"dst": "%s"}]}},
   {"type": "portmap", "capabilities": {"portMappings": true}}]}
-`, c.NodePods(n))
+`, c.NodePods(n), c.Anywhere())
 }

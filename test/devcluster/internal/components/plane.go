@@ -24,6 +24,8 @@ type Programs struct {
 type Choices struct {
 	Fast bool `json:"fast"` // detect a dead node in 10 s (not 50) and a resized PVC in 10 s (not 90)
 	Open bool `json:"open"` // NetworkPolicies are not enforced
+	// Strict creates a cluster with the strict profile. It has no effect on an existing cluster.
+	Strict bool `json:"-"`
 	// ProxySync is the minimum interval between kube-proxy syncs. 0 means the default of one second.
 	ProxySync time.Duration `json:"proxySync,omitempty"`
 }
@@ -71,12 +73,16 @@ func Plane(c layout.Cluster, p Programs, t Choices) nodeinit.Config {
 }
 
 func apiserver(c layout.Cluster, p Programs) []string {
+	plugins := "NodeRestriction"
+	if c.Strict() {
+		plugins += ",OwnerReferencesPermissionEnforcement"
+	}
 	pki := func(name string) string { return c.Path("pki", name) }
 	return []string{
 		p.path("kube-apiserver"), "--etcd-servers=http://127.0.0.1:2379",
 		"--advertise-address=" + c.PlaneAddress().String(), "--secure-port=6443",
 		"--service-cluster-ip-range=" + c.Services().String(),
-		"--authorization-mode=Node,RBAC", "--enable-admission-plugins=NodeRestriction", "--allow-privileged=true",
+		"--authorization-mode=Node,RBAC", "--enable-admission-plugins=" + plugins, "--allow-privileged=true",
 		"--client-ca-file=" + pki("ca.crt"),
 		"--tls-cert-file=" + pki("apiserver.crt"), "--tls-private-key-file=" + pki("apiserver.key"),
 		"--service-account-issuer=https://kubernetes.default.svc.cluster.local",

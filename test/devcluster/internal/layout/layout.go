@@ -17,6 +17,8 @@ const (
 	MaxNodes = 7
 	// Slots is how many clusters may exist side by side.
 	Slots = 16
+	// StrictSlot is one further slot, for a cluster with the strict profile.
+	StrictSlot = Slots
 	// Plane names the network namespace of the control plane, beside node1 … node7.
 	Plane = "plane"
 	// PodPrefixBits is the size of one node's range of pod addresses.
@@ -72,7 +74,12 @@ func (c Cluster) Link(machine string) string {
 }
 
 // Network is the range that the host, the control plane and the nodes share.
-func (c Cluster) Network() netip.Prefix { return netip.PrefixFrom(c.address(0), 24) }
+func (c Cluster) Network() netip.Prefix {
+	if c.Strict() {
+		return netip.PrefixFrom(c.address(0), 64)
+	}
+	return netip.PrefixFrom(c.address(0), 24)
+}
 
 // HostAddress is the host's address in Network.
 func (c Cluster) HostAddress() netip.Addr { return c.address(1) }
@@ -94,17 +101,23 @@ func (c Cluster) Address(machine string) netip.Addr {
 
 // Pods is the range of all pods.
 func (c Cluster) Pods() netip.Prefix {
+	if c.Strict() {
+		return netip.PrefixFrom(strictAddress(1, 0, 0), 56)
+	}
 	return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(64 + c.Slot), 0, 0}), 16)
 }
 
 // NodePods is the range of the pods of node n.
 func (c Cluster) NodePods(n int) netip.Prefix {
+	if c.Strict() {
+		return netip.PrefixFrom(strictAddress(1, byte(n), 0), 64)
+	}
 	return netip.PrefixFrom(netip.AddrFrom4([4]byte{10, byte(64 + c.Slot), byte(n), 0}), PodPrefixBits)
 }
 
 // Services is the range of ClusterIPs.
 func (c Cluster) Services() netip.Prefix {
-	return netip.PrefixFrom(c.service(0), 16)
+	return netip.PrefixFrom(c.service(0), c.service(0).BitLen()-16)
 }
 
 // APIService is the ClusterIP of the Service "kubernetes".
@@ -142,9 +155,15 @@ func (c Cluster) Logs(machine string) string { return c.Path("log", machine) }
 func (c Cluster) Kubeconfig() string { return c.Path("kubeconfig") }
 
 func (c Cluster) address(last byte) netip.Addr {
+	if c.Strict() {
+		return strictAddress(0, 0, last)
+	}
 	return netip.AddrFrom4([4]byte{172, 30, byte(c.Slot), last})
 }
 
 func (c Cluster) service(last byte) netip.Addr {
+	if c.Strict() {
+		return strictAddress(2, 0, last)
+	}
 	return netip.AddrFrom4([4]byte{10, byte(96 + c.Slot), 0, last})
 }

@@ -21,29 +21,36 @@ const egressChain = "KEELSON-EGRESS"
 // Without it, a default endpoint or an address in a test could reach a real server. It leaves a confined machine
 // unchanged.
 func Confine(ctx context.Context, c layout.Cluster, pid int) error {
+	used, unused := "iptables", "ip6tables"
+	if c.Strict() {
+		used, unused = unused, used
+	}
 	namespace := "--net=/proc/" + strconv.Itoa(pid) + "/ns/net"
-	saved, err := command.Output(ctx, "nsenter", namespace, "iptables-save")
+	saved, err := command.Output(ctx, "nsenter", namespace, used+"-save")
 	if err != nil {
 		return fmt.Errorf("read rules of node: %w", err)
 	}
 	if strings.Contains(saved, "-j "+egressChain) {
 		return nil
 	}
-	// The cluster has no IPv6 network, but its links get link-local addresses.
-	if err := command.Run(ctx, "nsenter", namespace, "ip6tables", "-w", "-t", "mangle", "-A", "POSTROUTING", "-o", inside, "-j", "DROP"); err != nil {
-		return fmt.Errorf("change IPv6 rules of node: %w", err)
+	// The cluster has one IP family, but its links can get link-local addresses of the other.
+	if err := command.Run(ctx, "nsenter", namespace, unused, "-w", "-t", "mangle", "-A", "POSTROUTING", "-o", inside, "-j", "DROP"); err != nil {
+		return fmt.Errorf("change rules of node: %w", err)
 	}
 	// An interrupted call may have left the chain without its jump.
-	return iptables(ctx, pid, append(removalRules(saved, egressChain), egressRules(c)...))
+	return changeRules(ctx, pid, used, append(removalRules(saved, egressChain), egressRules(c)...))
 }
 
 // egressRules returns the iptables arguments of Confine. POSTROUTING sees the endpoint that kube-proxy has chosen for a
 // Service. The jump precedes the latency rules, because a queued packet skips the remaining rules.
 func egressRules(c layout.Cluster) [][]string {
 	allowed := []string{c.Pods().String(), c.Network().String(), c.Services().String()}
-	// Two clusters reach each other through relays, which listen on the bridge of their target.
-	for slot := range layout.Slots {
-		allowed = append(allowed, layout.Cluster{Slot: slot}.HostAddress().String())
+	if c.Strict() { // neighbor discovery, which does not leave the bridge
+		allowed = append(allowed, "fe80::/10", "ff02::/16")
+	} else { // two clusters reach each other through relays, which listen on the bridge of their target
+		for slot := range layout.Slots {
+			allowed = append(allowed, layout.Cluster{Slot: slot}.HostAddress().String())
+		}
 	}
 	return [][]string{
 		{"-t", "mangle", "-N", egressChain},

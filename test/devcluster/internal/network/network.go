@@ -33,7 +33,7 @@ func EnsureBridge(c layout.Cluster) error {
 	if err := disableForwarding(c); err != nil {
 		return err
 	}
-	address := &netlink.Addr{IPNet: ipnet(c.HostAddress(), c.Network().Bits())}
+	address := linkAddress(c, c.HostAddress())
 	if err := netlink.AddrReplace(link, address); err != nil {
 		return fmt.Errorf("set address of bridge: %w", err)
 	}
@@ -80,7 +80,7 @@ func configure(ns *netlink.Handle, c layout.Cluster, machine string) error {
 			return fmt.Errorf("find %s of %s: %w", name, machine, err)
 		}
 		if name == inside {
-			address := &netlink.Addr{IPNet: ipnet(c.Address(machine), c.Network().Bits())}
+			address := linkAddress(c, c.Address(machine))
 			if err := ns.AddrReplace(link, address); err != nil {
 				return fmt.Errorf("set address of %s: %w", machine, err)
 			}
@@ -93,7 +93,7 @@ func configure(ns *netlink.Handle, c layout.Cluster, machine string) error {
 	if err != nil {
 		return fmt.Errorf("find link of %s: %w", machine, err)
 	}
-	if err := replaceRoute(ns, link, netip.PrefixFrom(netip.IPv4Unspecified(), 0), c.HostAddress()); err != nil {
+	if err := replaceRoute(ns, link, c.Anywhere(), c.HostAddress()); err != nil {
 		return err
 	}
 	return routePods(ns, link, c, machine)
@@ -201,6 +201,11 @@ func within(pid int, do func(*netlink.Handle) error) error {
 	return do(h)
 }
 
+// linkAddress skips duplicate address detection, during which an IPv6 address cannot be used.
+func linkAddress(c layout.Cluster, address netip.Addr) *netlink.Addr {
+	return &netlink.Addr{IPNet: ipnet(address, c.Network().Bits()), Flags: unix.IFA_F_NODAD}
+}
+
 func ipnet(address netip.Addr, bits int) *net.IPNet {
-	return &net.IPNet{IP: address.AsSlice(), Mask: net.CIDRMask(bits, 32)}
+	return &net.IPNet{IP: address.AsSlice(), Mask: net.CIDRMask(bits, address.BitLen())}
 }

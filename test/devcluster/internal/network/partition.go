@@ -148,8 +148,12 @@ func removalRules(saved, chain string) [][]string {
 }
 
 func iptables(ctx context.Context, pid int, lines [][]string) error {
+	return changeRules(ctx, pid, "iptables", lines)
+}
+
+func changeRules(ctx context.Context, pid int, program string, lines [][]string) error {
 	for _, line := range lines {
-		args := append([]string{"--net=/proc/" + strconv.Itoa(pid) + "/ns/net", "iptables", "-w"}, line...)
+		args := append([]string{"--net=/proc/" + strconv.Itoa(pid) + "/ns/net", program, "-w"}, line...)
 		if err := command.Run(ctx, "nsenter", args...); err != nil {
 			return fmt.Errorf("change rules of node: %w", err)
 		}

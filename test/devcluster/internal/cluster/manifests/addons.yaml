@@ -10,13 +10,13 @@ apiVersion: v1
 kind: Service
 metadata: {name: kube-dns, namespace: kube-system, labels: {k8s-app: kube-dns, kubernetes.io/name: CoreDNS}}
 spec:
-  clusterIP: {{.DNS}}
+  clusterIP: "{{.DNS}}"
   ports: [{name: dns, port: 53, protocol: UDP}, {name: dns-tcp, port: 53, protocol: TCP}]
 ---
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: {name: kube-dns-plane, namespace: kube-system, labels: {kubernetes.io/service-name: kube-dns}}
-addressType: IPv4
+addressType: {{if .Strict}}IPv6{{else}}IPv4{{end}}
 endpoints: [{addresses: ["{{.Plane}}"], conditions: {ready: true}}]
 ports: [{name: dns, port: 53, protocol: UDP}, {name: dns-tcp, port: 53, protocol: TCP}]
 {{- if .Metrics}}
@@ -30,7 +30,7 @@ spec:
 apiVersion: discovery.k8s.io/v1
 kind: EndpointSlice
 metadata: {name: metrics-server-plane, namespace: kube-system, labels: {kubernetes.io/service-name: metrics-server}}
-addressType: IPv4
+addressType: {{if .Strict}}IPv6{{else}}IPv4{{end}}
 endpoints: [{addresses: ["{{.Plane}}"], conditions: {ready: true}}]
 ports: [{name: https, port: 4443, protocol: TCP}]
 ---
@@ -95,4 +95,8 @@ kind: VolumeSnapshotClass
 metadata: {name: keelson-loop, annotations: {snapshot.storage.kubernetes.io/is-default-class: "true"}}
 driver: {{.CSI}}
 deletionPolicy: Delete
+{{- end}}
+{{- if .Strict}}
+---
+{{template "strict.yaml" .}}
 {{- end}}
