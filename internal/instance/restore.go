@@ -18,11 +18,8 @@ import (
 // restoreWork creates the cluster's first datadir by cloning the verified data of a restore Job.
 func restoreWork(m *Manager, from *wire.RestoreSource) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
-		if err := restore.MakeRoom(m.cfg.Paths, from.GetDataBytes()); err != nil {
-			return nil, err
-		}
 		host, err := m.hosts.Name("restore-job", from.GetHost()) // the clone plugin refuses an IPv6 address
-		if err != nil {
+		if err := errors.Join(err, restore.MakeRoom(m.cfg.Paths, from.GetDataBytes())); err != nil {
 			return nil, err
 		}
 		scratch, err := m.startScratch(ctx, j)

@@ -136,6 +136,7 @@ func entraToken(ctx context.Context, c *http.Client) (*oauth2.Token, error) {
 	if err != nil {
 		return nil, misconfigured("the pod's workload identity is invalid; check the ServiceAccount's annotations: %w", err)
 	}
+	ctx = policy.WithCaptureResponse(ctx, new(*http.Response)) // the caller would take these responses for the store's
 	token, err := credential.GetToken(ctx, policy.TokenRequestOptions{Scopes: []string{"https://storage.azure.com/.default"}})
 	return &oauth2.Token{AccessToken: token.Token, Expiry: token.ExpiresOn}, err
 }

@@ -27,8 +27,8 @@ func bucketRegion(c Config, s secret, transport http.RoundTripper) (string, erro
 		return s[keyRegion], nil
 	}
 	bucket, _, _ := strings.Cut(strings.TrimPrefix(c.Path, "s3://"), "/")
-	ctx := context.Background()                                                                                                     //nolint:forbidigo // all callers share the client; the stall guard bounds the request
-	response, err := request{method: http.MethodHead, url: regionalEndpoint("s3", own) + "/" + escape(bucket)}.send(ctx, transport) //nolint:bodyclose // discard closes it
+	ctx := context.Background() //nolint:forbidigo // all callers share the client; the stall guard bounds the request
+	response, err := request{method: http.MethodHead, url: regionalEndpoint("s3", own) + "/" + escape(bucket)}.send(ctx, transport)
 	if e, answered := errors.AsType[statusError](err); answered && !e.isTransient() {
 		return cmp.Or(e.header.Get(header), own), nil
 	}

@@ -32,14 +32,14 @@ const platforms = `
 | OLM v1 | *not tested* |
 | Installation, upgrade and removal with Helm 4.3. Tests only lint the chart and compare it with the manifests | checked manually |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |
-| IPv6, another cluster domain and default-deny policies, with the tests of the strict profile | **tested** |
+| IPv6, another cluster domain and default-deny policies, with backups, restores, users and the router | **tested** |
 | OpenShift: assigned UIDs and the enforcement of owner references | imitated |
 | Service meshes: a sidecar that never exits | imitated |
 | Velero: the objects of a namespace, restored onto its retained volumes | imitated |
 | Azure Blob Storage and Google Cloud Storage: emulators, and mocks of the token services | imitated |
 | The traffic of Istio and Linkerd, GKE Autopilot, node autoscalers, regions of AWS, Azure Database for MySQL | only read |
 | kind and the official HAProxy image, on which the release workflow runs the quickstart | *not tested* |
-| macOS | only compiled |
+| macOS | *not tested* |
 `
 
 // TestCompatibilityPage checks that docs/reference/compatibility.md matches the release table and the validation rules.

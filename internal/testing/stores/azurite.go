@@ -65,7 +65,7 @@ func Azurite(t *testing.T) Server {
 func entraHandler(token string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if base := "https://" + r.Host + "/tenant"; r.URL.Path == "/tenant/v2.0/.well-known/openid-configuration" {
-			_ = json.NewEncoder(w).Encode(map[string]string{ //nolint:errchkjson // only strings
+			_ = json.NewEncoder(w).Encode(map[string]string{
 				"issuer": base + "/v2.0", "authorization_endpoint": base + "/oauth2/v2.0/authorize", "token_endpoint": base + "/oauth2/v2.0/token",
 			})
 			return

@@ -78,6 +78,13 @@ func prepare(config Config) error {
 	if err := unix.Sethostname([]byte(config.Hostname)); err != nil {
 		return fmt.Errorf("set host name: %w", err)
 	}
+	if err := os.MkdirAll(config.LogDir, 0o755); err != nil {
+		return fmt.Errorf("create log directory: %w", err)
+	}
+	return enableRouting()
+}
+
+func enableRouting() error {
 	for path, value := range map[string]string{
 		"net/ipv4/ip_forward": "1", "net/ipv4/conf/all/rp_filter": "0",
 		"net/ipv6/conf/all/forwarding": "1", "net/ipv6/conf/default/accept_dad": "0",
@@ -85,9 +92,6 @@ func prepare(config Config) error {
 		if err := os.WriteFile(filepath.Join("/proc/sys", path), []byte(value), 0o644); err != nil && !os.IsNotExist(err) { // a kernel may lack IPv6
 			return fmt.Errorf("set %s: %w", path, err)
 		}
-	}
-	if err := os.MkdirAll(config.LogDir, 0o755); err != nil {
-		return fmt.Errorf("create log directory: %w", err)
 	}
 	return nil
 }
