@@ -156,6 +156,7 @@ func accessCases() []accessCase {
 		{backup, ``, accessRef + `additionalPaths: ["local://another"]`, "spec.additionalPaths"},
 		{backup, `annotations: {` + key + `schedule: nightly}`, accessRef, "metadata.annotations[" + key + "schedule]"},
 		{backup, `annotations: {` + key + `keep: "1"}`, accessRef, "metadata.annotations[" + key + "keep]"},
+		{backup, `annotations: {` + key + `run: "{}"}`, accessRef, "metadata.annotations[" + key + "run]"},
 		{backup, `labels: {` + key + `trigger: automatic}`, accessRef, "metadata.labels[" + key + "trigger]"},
 		{backup, `labels: {` + key + `backup-settings: a}`, accessRef, "metadata.labels[" + key + "backup-settings]"},
 		{backup, `name: db-final-0123abcd`, accessRef, "metadata.name"},
