@@ -75,26 +75,6 @@ func MinInSync(cluster *mysqlv1.MySQLCluster) int32 {
 	return min(Replicas(cluster), 2)
 }
 
-// InitDB returns the application's first database and its owner, with the CRD's defaults. Restored data brings
-// its own.
-func InitDB(cluster *mysqlv1.MySQLCluster) mysqlv1.InitDBSpec {
-	spec := mysqlv1.InitDBSpec{}
-	if b := cluster.Spec.Bootstrap; b != nil && b.InitDB != nil {
-		spec = *b.InitDB
-	}
-	if origin := cluster.Status.Origin; origin != nil {
-		spec = mysqlv1.InitDBSpec{Database: origin.Database, Owner: origin.Owner}
-	}
-	const byDefault = "app" // the CRD's default
-	if spec.Database == "" {
-		spec.Database = byDefault
-	}
-	if spec.Owner == "" {
-		spec.Owner = byDefault
-	}
-	return spec
-}
-
 // Selector returns the labels that select the pods of a cluster.
 func Selector(cluster *mysqlv1.MySQLCluster) map[string]string {
 	return map[string]string{naming.LabelCluster: cluster.Name}

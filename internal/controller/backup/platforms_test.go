@@ -94,3 +94,38 @@ func TestBackupPodsSuitMeshesAndAutoscalers(t *testing.T) {
 		}
 	}
 }
+
+func TestSidecarOfAnEarlierBackupIsStopped(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(nil)
+	e.newBackup("b", mysqlv1.MySQLBackupSpec{})
+	e.round()
+	pod := e.editJobPod(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}, func(s *corev1.PodStatus) {
+		s.Phase, s.ContainerStatuses = corev1.PodRunning, append(s.ContainerStatuses, corev1.ContainerStatus{Name: "proxy", State: running})
+	})
+	b := e.backup("b")
+	b.Status.Phase = mysqlv1.OperationCompleted
+	e.must(e.api.Status().Update(t.Context(), b))
+	if e.round(); get(e, pod, &corev1.Pod{}).Spec.ActiveDeadlineSeconds == nil {
+		t.Error("the pod keeps running")
+	}
+}
+
+func TestRestoreKeepsThePrimaryOpenWhileTheArchiverHasNoNode(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(&mysqlv1.BackupSpec{})
+	e.runInstances(corev1.PodRunning, corev1.PodRunning, corev1.PodRunning)
+	e.round()
+	e.succeed()
+	e.setPod("archiver", get(e, naming.Archiver("shop"), &appsv1.Deployment{}).Spec.Template, corev1.PodPending, corev1.ContainerState{})
+	pod := get(e, "archiver", &corev1.Pod{})
+	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodScheduled, Status: corev1.ConditionFalse, Reason: corev1.PodReasonUnschedulable}}
+	e.must(e.api.Status().Update(t.Context(), pod))
+	e.newRestore()
+	e.wantRestoreStep(mysqlv1.RestorePreparing, "the archiver cannot be scheduled")
+	pod.Status.Conditions = nil
+	e.must(e.api.Status().Update(t.Context(), pod))
+	e.wantRestoreStep(mysqlv1.RestoreClosing, "")
+}

@@ -8,9 +8,11 @@ import (
 	"github.com/google/go-cmp/cmp"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -125,4 +127,21 @@ func TestRecreatedTableRestoreDoesNotRunAgain(t *testing.T) {
 	e.step()
 	e.wantUndo(mysqlv1.OperationCompleted, mysqlv1.ReasonRestoreCompleted, "1 table with 2 rows")
 	e.wantSettled()
+}
+
+func TestRecreatedClusterKeepsTheNamesOfRestoredData(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(nil)
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		s.Origin = &mysqlv1.OriginStatus{RestorePoint: mysqlv1.RestorePoint{Timeline: "t0", Database: "a&b", Owner: "clerk"}, Time: metav1.Now()}
+	})
+	e.reconcile(e.restores, "shop")
+	c := e.cluster()
+	for timeline, want := range map[string]string{"t1": "a&b clerk", "new data": "app app", "": "app app"} {
+		c.Status = mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{ClusterUID: timeline}}
+		if got := resources.InitDB(c); got.Database+" "+got.Owner != want {
+			t.Errorf("on timeline %q: got %+v, want %s", timeline, got, want)
+		}
+	}
 }

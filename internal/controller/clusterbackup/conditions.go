@@ -13,6 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
 )
 
 const (
@@ -77,7 +78,8 @@ func (s *state) backedUp() kube.Condition {
 // lastFailure returns this controller's failed backup, unless a full backup has completed since.
 func (s *state) lastFailure() *mysqlv1.MySQLBackup {
 	failed := s.ownBackups().InPhase(mysqlv1.OperationFailed).Where(func(b *mysqlv1.MySQLBackup) bool {
-		return b.Status.Attempts == 0 || s.isCurrent(b)
+		// A backup that was recreated without a result says nothing about the store.
+		return b.Status.Attempts == 0 && runrecord.RunUID(b) == b.UID || s.isCurrent(b)
 	})
 	if last := append(failed, s.completedFull()...).LastFinished(); last != nil && last.Status.Phase == mysqlv1.OperationFailed {
 		return last

@@ -11,6 +11,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -144,5 +145,18 @@ func TestBinlogsArchivedNamesAStoreThatIsDown(t *testing.T) {
 	got := s.binlogsArchived()
 	if _, cause := s.archiveFailure(); got.Reason != mysqlv1.ReasonArchiveFailed || got.Message != want || cause != "timeout" {
 		t.Errorf("an outage gives %+v and the cause %q", got, cause)
+	}
+}
+
+func TestRecreatedClusterCountsTheBackupsOfItsData(t *testing.T) {
+	own, other := finished(mysqlv1.OperationCompleted, time.Hour), finished(mysqlv1.OperationCompleted, time.Minute)
+	other.Status.Timeline = "t0"
+	interrupted := spec.NewBackup("ns", "b", "shop", naming.TriggerCluster)
+	interrupted.UID, interrupted.Annotations = "new", map[string]string{naming.AnnotationRun: `{"uid":"old","name":"b"}`}
+	interrupted.Status.Phase, interrupted.Status.CompletionTime = mysqlv1.OperationFailed, spec.Time(now)
+	s := stateWith(own, other, interrupted)
+	s.cluster.CreationTimestamp = metav1.NewTime(now)
+	if s.updateStatus(now); !own.Status.CompletionTime.Equal(s.status.LastSuccessfulTime) || s.lastFailure() != nil {
+		t.Errorf("the last success is %v and the last failure %v", s.status.LastSuccessfulTime, s.lastFailure())
 	}
 }

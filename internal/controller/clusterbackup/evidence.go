@@ -96,14 +96,14 @@ func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error)
 		} else if spec.Missing(b) != nil {
 			s.events = append(s.events, events.BackupMissing(b.Name, b.Status.BackupPath))
 		} else {
-			err = errors.Join(err, r.deleteExpiredSnapshot(ctx, b))
+			err = errors.Join(err, r.deleteExpiredSnapshot(ctx, s, b))
 		}
 	}
 	for _, b := range s.backups {
 		c := spec.Missing(b)
 		due := spec.Expired(b) && (c == nil || s.now.Sub(c.LastTransitionTime.Time) > missingKept)
 		if due && b.Labels[naming.LabelTrigger] != "" && b.DeletionTimestamp == nil {
-			err = errors.Join(err, r.deleteExpired(ctx, b))
+			err = errors.Join(err, r.deleteExpired(ctx, s, b))
 		}
 	}
 	return err

@@ -10,6 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -41,8 +42,8 @@ func (r *Reconciler) tellArchiver(ctx context.Context, s *state) error {
 }
 
 // deleteExpired deletes a MySQLBackup after its snapshot, which nothing else would name.
-func (r *Reconciler) deleteExpired(ctx context.Context, b *mysqlv1.MySQLBackup) error {
-	if err := r.deleteExpiredSnapshot(ctx, b); err != nil {
+func (r *Reconciler) deleteExpired(ctx context.Context, s *state, b *mysqlv1.MySQLBackup) error {
+	if err := r.deleteExpiredSnapshot(ctx, s, b); err != nil {
 		return err
 	}
 	_, err := kube.DeleteExact(ctx, r.Client, b)
@@ -50,9 +51,17 @@ func (r *Reconciler) deleteExpired(ctx context.Context, b *mysqlv1.MySQLBackup) 
 }
 
 // deleteExpiredSnapshot covers a backup whose deletion the Job that ran retention could not report.
-func (r *Reconciler) deleteExpiredSnapshot(ctx context.Context, b *mysqlv1.MySQLBackup) error {
-	if b.Status.VolumeSnapshot == "" || !spec.Expired(b) || spec.Missing(b) != nil || !spec.OwnsData(b) {
+func (r *Reconciler) deleteExpiredSnapshot(ctx context.Context, s *state, b *mysqlv1.MySQLBackup) error {
+	if b.Status.VolumeSnapshot == "" || !spec.Expired(b) || spec.Missing(b) != nil {
 		return nil
+	}
+	if !spec.OwnsData(b) {
+		usable, err := r.Snapshots(b.Namespace).Usable(ctx)
+		if slices.Contains(usable, b.Status.VolumeSnapshot) {
+			s.events = append(s.events, events.BackupDataRetained(b.Status.SnapshotID,
+				"it has expired, but its MySQLBackup was recreated; delete VolumeSnapshot "+b.Status.VolumeSnapshot))
+		}
+		return err
 	}
 	return r.Snapshots(b.Namespace).Remove(ctx, b.Status.SnapshotID, nil)
 }

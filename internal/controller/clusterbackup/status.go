@@ -57,8 +57,8 @@ func (r *Reconciler) report(ctx context.Context, s *state) error {
 func (s *state) updateStatus(rangeWritten time.Time) bool {
 	s.planNextRun()
 	last := s.backups.InPhase(mysqlv1.OperationCompleted).Where(func(b *mysqlv1.MySQLBackup) bool {
-		// A recreated cluster finds the backups of its predecessor.
-		return !b.CreationTimestamp.Before(&s.cluster.CreationTimestamp)
+		// A recreated cluster finds the backups of its predecessor, which count only if it has the same data.
+		return s.isCurrent(b) || !b.CreationTimestamp.Before(&s.cluster.CreationTimestamp)
 	}).LastFinished()
 	if last != nil && spec.TimeOf(last.Status.CompletionTime).After(spec.TimeOf(s.status.LastSuccessfulTime)) {
 		s.status.LastSuccessfulTime = last.Status.CompletionTime

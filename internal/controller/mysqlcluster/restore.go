@@ -155,7 +155,9 @@ func initializeOrder(cluster *mysqlv1.MySQLCluster, header *wire.Order, o planne
 // status.origin, for example because it was recreated over its PVCs. They would otherwise revert to those of initdb.
 func (r *Reconciler) withRestoredApplication(ctx context.Context, s *scope) (resources.Input, error) {
 	in := s.in
-	if !initializesFromBackup(s.cluster) || s.cluster.Status.Origin != nil {
+	// The record applies only once the volumes have shown which data they hold.
+	undecided := s.cluster.Annotations[naming.AnnotationApplication] != "" && (s.cluster.Status.HA == nil || s.cluster.Status.HA.ClusterUID == "")
+	if !initializesFromBackup(s.cluster) && !undecided || s.cluster.Status.Origin != nil {
 		return in, nil
 	}
 	live, err := r.findSecret(ctx, s, naming.SecretApp(s.cluster.Name))

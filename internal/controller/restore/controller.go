@@ -94,6 +94,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 			err = errors.Join(r.work(ctx, s), r.recordResults(ctx, s))
 		}
 	}
+	if err == nil {
+		err = r.recordApplication(ctx, s.cluster)
+	}
 	switch {
 	case apierrors.IsConflict(err):
 		return ctrl.Result{RequeueAfter: kube.SoonInterval}, nil

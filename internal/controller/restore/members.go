@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -16,6 +17,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
 // observeObstacle lists the backups without the cache, which could lack one that was created with the restore.
@@ -36,7 +39,20 @@ func (r *Reconciler) observeObstacle(ctx context.Context, cluster *mysqlv1.MySQL
 	if ready && obstacle.Message == "" {
 		obstacle = r.observeSource(ctx, cluster, members, f.Job)
 	}
+	if ready && obstacle.Message == "" {
+		return r.observeArchiverNode(ctx, cluster)
+	}
 	return obstacle, nil
+}
+
+// observeArchiverNode keeps the primary open while its last binlogs could not be archived. The archiver may have made
+// way for the restore's own Job.
+func (r *Reconciler) observeArchiverNode(ctx context.Context, cluster *mysqlv1.MySQLCluster) (Obstacle, error) {
+	pod, err := taskpod.NewestPod(ctx, r.Tasks.Uncached, cluster.Namespace, backuppod.ArchiverSelector(cluster.Name))
+	if pod == nil || !slices.ContainsFunc(pod.Status.Conditions, func(c corev1.PodCondition) bool { return c.Reason == corev1.PodReasonUnschedulable }) {
+		return Obstacle{}, err
+	}
+	return Obstacle{Message: "the archiver cannot be scheduled, so the restore could not be undone; make room for pod " + pod.Name}, nil
 }
 
 func (r *Reconciler) observeMembers(ctx context.Context, cluster *mysqlv1.MySQLCluster) ([]Member, error) {

@@ -42,6 +42,8 @@ const (
 	AnnotationCreatedBy = Group + "/created-by"
 	// AnnotationRun records that a backup or a restore has started, and then its result.
 	AnnotationRun = Group + "/run"
+	// AnnotationApplication records the database and the owner of restored data, if they are not those of the spec.
+	AnnotationApplication = Group + "/application"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
 	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).

@@ -31,12 +31,21 @@ type record struct {
 func read(object client.Object) record {
 	var r record
 	switch text, found := object.GetAnnotations()[naming.AnnotationRun]; {
+	case isRunning(object):
+		return record{UID: object.GetUID(), Name: object.GetName()}
 	case found && (json.Unmarshal([]byte(text), &r) != nil || r.Name == ""):
 		return record{Name: object.GetName()}
 	case r.Name != object.GetName():
 		return record{UID: object.GetUID(), Name: object.GetName()}
 	}
 	return r
+}
+
+// isRunning reports whether this very object has started a run, which a record that is applied onto it must not end. A
+// status that a tool has restored started before the object was created.
+func isRunning(object client.Object) bool {
+	s := statusOf(object)
+	return !s.phase.Finished() && s.start != nil && !s.start.Time.Before(object.GetCreationTimestamp().Time)
 }
 
 // RunUID returns the UID of the object that ran, which is not its own if it was recreated.
@@ -67,6 +76,7 @@ func encode(object client.Object) string {
 type status struct {
 	whole      any
 	phase      *mysqlv1.OperationPhase
+	start      *metav1.Time
 	completion **metav1.Time
 	conditions *[]metav1.Condition
 	failure    mysqlv1.Reason
@@ -75,11 +85,11 @@ type status struct {
 func statusOf(object client.Object) status {
 	switch o := object.(type) {
 	case *mysqlv1.MySQLBackup:
-		return status{&o.Status, &o.Status.Phase, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonBackupFailed}
+		return status{&o.Status, &o.Status.Phase, o.Status.StartTime, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonBackupFailed}
 	case *mysqlv1.MySQLRestore:
-		return status{&o.Status, &o.Status.Phase, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonRestoreFailed}
+		return status{&o.Status, &o.Status.Phase, o.Status.StartTime, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonRestoreFailed}
 	case *mysqlv1.MySQLTableRestore:
-		return status{&o.Status, &o.Status.Phase, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonRestoreFailed}
+		return status{&o.Status, &o.Status.Phase, o.Status.StartTime, &o.Status.CompletionTime, &o.Status.Conditions, mysqlv1.ReasonRestoreFailed}
 	}
 	return status{phase: new(mysqlv1.OperationCompleted)} // other kinds have no run to repeat
 }

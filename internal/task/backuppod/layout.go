@@ -204,9 +204,6 @@ func taskCluster(c *mysqlv1.MySQLCluster) *task.Cluster {
 	app := resources.InitDB(c)
 	cluster := &task.Cluster{Namespace: c.Namespace, Name: c.Name, Database: app.Database, Owner: app.Owner}
 	cluster.Settings = resources.FixedSettings(c)
-	if origin := c.Status.Origin; origin != nil {
-		cluster.Database, cluster.Owner = cmp.Or(origin.Database, app.Database), cmp.Or(origin.Owner, app.Owner)
-	}
 	for ordinal := range int(resources.Instances(c)) {
 		cluster.Instances = append(cluster.Instances, Instance(c, naming.Instance(c.Name, ordinal)))
 	}
