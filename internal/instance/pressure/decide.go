@@ -35,7 +35,23 @@ type session struct {
 	growing bool
 	// interrupted is true if it was interrupted recently and has not grown since.
 	interrupted bool
+	// retains is true if its memory has outlived an interrupted statement, as variables and prepared statements do.
+	retains bool
 }
+
+// holding is the memory of a session when one of its statements was interrupted. An unknown statement is 0.
+type holding struct{ statement, memory int64 }
+
+// at returns the zero holding once the session has released most of that memory.
+func (h holding) at(memory int64) holding {
+	if memory < h.memory/2 {
+		return holding{}
+	}
+	return h
+}
+
+// outlives reports whether the session still has the memory in a later statement.
+func (h holding) outlives(statement int64) bool { return h.statement != 0 && statement > h.statement }
 
 // isClient excludes the manager, replication, clones and backups, and logins that may turn out to be one of them.
 func (s session) isClient() bool {
@@ -112,7 +128,7 @@ func (s session) expectedGrowth(rising bool) int64 {
 
 // killStatement returns how to free a session's memory. KILL QUERY has no effect while it waits for its client.
 func killStatement(s session) string {
-	if s.idle || strings.HasSuffix(s.state, " client") {
+	if s.idle || s.retains || strings.HasSuffix(s.state, " client") {
 		return "KILL CONNECTION ?"
 	}
 	return "KILL QUERY ?"

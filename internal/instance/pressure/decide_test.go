@@ -69,3 +69,14 @@ func TestVictimsAreSparedIfThatCannotHelp(t *testing.T) {
 		t.Errorf("victims = %v", got)
 	}
 }
+
+func TestConnectionIsClosedIfItsMemoryOutlivesTheStatement(t *testing.T) {
+	interrupted := holding{statement: 5, memory: 300 * miB}
+	for now, want := range map[holding]string{
+		{6, 299 * miB}: "KILL CONNECTION ?", {5, 400 * miB}: "KILL QUERY ?", {6, miB}: "KILL QUERY ?", {0, 400 * miB}: "KILL QUERY ?",
+	} {
+		if got := killStatement(session{retains: interrupted.at(now.memory).outlives(now.statement)}); got != want {
+			t.Errorf("%+v: got %s, want %s", now, got, want)
+		}
+	}
+}

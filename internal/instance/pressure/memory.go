@@ -21,6 +21,7 @@ const (
 type size struct {
 	memory            int64
 	grew, interrupted time.Time
+	held              holding
 }
 
 // addHistory completes a reading of the sessions from the previous ones.
@@ -31,7 +32,7 @@ func (g *guard) addHistory(sessions []session) {
 		if s.memory > last.memory {
 			last.grew = now
 		}
-		last.memory = s.memory
+		last.memory, last.held = s.memory, last.held.at(s.memory)
 		sizes[s.id] = last
 		sessions[i].growing = now.Sub(last.grew) < growthWindow
 		sessions[i].interrupted = now.Sub(last.interrupted) < growthWindow && last.interrupted.After(last.grew)
@@ -58,6 +59,8 @@ func (g *guard) freeMemory(ctx context.Context) error {
 		last := g.sizes[s.id]
 		repeated := time.Since(last.interrupted) < 2*growthWindow
 		last.interrupted = time.Now()
+		statement := g.statementOf(ctx, s)
+		s.retains, last.held = last.held.outlives(statement), holding{statement, s.memory}
 		g.sizes[s.id] = last
 		// An error means that the session has ended, or the next pass reports it.
 		if _, err := g.db.ExecContext(ctx, killStatement(s), s.id); err == nil && !repeated {
@@ -67,6 +70,16 @@ func (g *guard) freeMemory(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// statementOf returns a number that grows with each statement of a session, or 0. Small sessions are not looked up,
+// because hundreds of them may have to be interrupted at once.
+func (g *guard) statementOf(ctx context.Context, s session) (id int64) {
+	if s.memory > 2*notableGrowth {
+		_ = g.db.QueryRowContext(ctx, `SELECT MIN(EVENT_ID) FROM performance_schema.events_statements_current
+			WHERE THREAD_ID = PS_THREAD_ID(?)`, s.id).Scan(&id) // the session may have ended
+	}
+	return id
 }
 
 // trimAccounts drops the statistics of clients that have disconnected once their table is full. The memory budget
