@@ -58,6 +58,7 @@ e2e-access: ## Test drivers, TLS, users, tenants, the plugin and the tutorial.
 e2e-backup: ## Test backups and restores.
 e2e-snapshots: ## Test VolumeSnapshot backups.
 e2e-platforms: ## Test the restore of a namespace, a full node and a blocked restore.
+e2e-integrations: $(TOOL_cert-manager) $(TOOL_velero) ## Renew a certificate with cert-manager, and restore a namespace with Velero.
 e2e-router: ## Test the router.
 e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
 e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator; needs micromamba.
@@ -75,7 +76,7 @@ $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
 e2e-heavy: ## Run all e2e-heavy-* groups.
 	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(filter e2e-heavy-%,$(E2E_GROUPS))
 
-STRICT_TESTS := ^Test(Core|Router\b|Platform)
+STRICT_TESTS := ^Test(Core|ImportByClone|Router\b|Platform)
 
 .PHONY: e2e-strict
 e2e-strict: ## Run the core, router and platform tests on a development cluster with the strict profile (TESTS=…).
@@ -92,7 +93,9 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 e2e-upgrade e2e-rollback e2e-import e2e-sites e2e-heavy-migrations: export LOAD_MYSQL_VERSIONS = 1
 e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
-e2e-import e2e-router e2e-platforms bench-router bench-autopilot: export LOAD_ROUTER = 1
+e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
+e2e-integrations: export E2E_VELERO = $(TOOL_velero)
+e2e-import e2e-router e2e-platforms e2e-integrations bench-router bench-autopilot: export LOAD_ROUTER = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
 e2e-import e2e-heavy-migrations: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin

@@ -67,6 +67,17 @@ test-limits: ## Run heavy work on real servers under memory and CPU limits, with
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags e2e -count=1 -parallel 1 -timeout 60m -v -run '$(or $(TESTS),^TestLimits)' ./internal/instance/instancetest
 
+# Increase the number when the packages change.
+GUEST := $(KEELSON_CACHE)/components/guest-1
+
+$(GUEST):
+	hack/unpack-debian $@ 'qemu-system-x86 qemu-system-common qemu-system-data seabios linux-image-amd64' busybox-static
+
+.PHONY: test-cgroup2
+test-cgroup2: $(GUEST) ## Run the instance manager and mysqld under cgroup v2, in an emulated machine (Debian on amd64).
+	mysql="$$($(DEVCLUSTER) mysql-bin --series 9.7)"; GUEST='$(GUEST)' KEELSON_MYSQL_BIN="$$mysql" \
+	go test -tags e2e -count=1 -timeout 50m -v -exec $(ROOT)/hack/in-guest -run '^TestCgroup2' ./internal/instance/instancetest -wait 10m
+
 # MYSQL_TESTED are the packages whose tests use a real mysqld.
 MYSQL_TESTED := ./internal/mysql/gtid ./internal/mysql/mycnf ./internal/mysql/... ./internal/pki ./internal/instance/... ./internal/backup/undo ./internal/autopilot/indexes ./internal/follow/feed ./internal/follow/importer/copier
 # TESTS is a pattern that selects tests by name.

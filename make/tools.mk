@@ -6,7 +6,7 @@ TOOLS := $(notdir $(patsubst %/go.mod,%,$(wildcard tools/*/go.mod)))
 GO_VERSION := $(shell PATH='$(PATH)' go env GOVERSION 2>/dev/null)
 
 # tool_path NAME is the path of the binary of tools/NAME. Any other commands of that module are in the same directory.
-tool_path = $(KEELSON_CACHE)/tools/$(1)-$(shell { echo '$(GO_VERSION)'; cat tools/$(1)/go.mod tools/$(1)/go.sum; } | sha256sum | cut -c1-16)/$(1)
+tool_path = $(KEELSON_CACHE)/tools/$(1)-$(shell { echo '$(GO_VERSION)'; cat tools/$(1)/go.mod tools/$(1)/go.sum $(wildcard tools/$(1)/*.go); } | sha256sum | cut -c1-16)/$(1)
 
 # Without this tag, tools that read container images would need C libraries. Other tools ignore it.
 TOOL_TAGS := containers_image_openpgp
@@ -32,7 +32,8 @@ $(foreach tool,$(TOOLS),$(eval $(call tool_rule,$(tool))))
 tools: $(foreach tool,$(TOOLS),$(TOOL_$(tool))) ## Build every pinned tool into the cache.
 
 # ALIGNED are the modules that link large libraries of the operator, and compile with its versions of them.
-ALIGNED := $(addprefix tools/,controller-gen fake-gcs-server grpc-health-probe helm kubebuilder olm opm versitygw) test/devcluster test/gitops test/heavy test/olm \
+ALIGNED := $(addprefix tools/,cert-manager controller-gen fake-gcs-server grpc-health-probe helm kubebuilder olm opm velero versitygw) \
+	test/devcluster test/gitops test/heavy test/olm \
 	$(addprefix test/devcluster/build/,addons kube-router kubernetes snapshotter)
 
 .PHONY: align-modules

@@ -21,6 +21,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -64,6 +65,10 @@ func newImport(t *testing.T, source *legacy.Server, name, version string) *liveI
 		shopUser: {"username": shopUser, "password": shopPassword, "database": "shop", "port": "3306"},
 	} {
 		must(t, env.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: secret}, StringData: data}))
+	}
+	if isStrict() {
+		policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "mysql-to-outside"}}
+		mergePatch(t, policy, fmt.Sprintf(`{"spec":{"egress":[{"ports":[{"port":%d}]}]}}`, source.Port))
 	}
 	return &liveImport{c: c, source: source}
 }

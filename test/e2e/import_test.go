@@ -5,6 +5,7 @@
 package e2e
 
 import (
+	"fmt"
 	"net"
 	"os"
 	"os/exec"
@@ -30,6 +31,13 @@ func TestImportByClone(t *testing.T) {
 	sourceHost(t)
 	source := startShop(t, legacy.Options{Bin: mysqld.BinOf(t, env.Version), Flags: legacy.WithGTIDs("--plugin-load-add=mysql_clone.so")})
 	m := newImport(t, source, "one_instance", env.Version)
+	if isStrict() { // CLONE accepts no IPv6 address
+		createAll(t, m.c.Namespace, fmt.Appendf(nil, `{apiVersion: v1, kind: Service, metadata: {name: source}, spec: {clusterIP: None}}
+---
+{apiVersion: discovery.k8s.io/v1, kind: EndpointSlice, metadata: {name: source, labels: {kubernetes.io/service-name: source}},
+  addressType: IPv6, endpoints: [{addresses: [%q]}], ports: [{port: %d}]}`, source.Host, source.Port))
+		m.c.Spec.Import.Source.Host = "source"
+	}
 	m.underLoad(t, func(*framework.Load) {
 		m.begin(t)
 		m.follows(t, mysqlv1.ImportClone)

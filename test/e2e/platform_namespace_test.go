@@ -27,6 +27,14 @@ import (
 
 func TestPlatformNamespaceIsRestored(t *testing.T) {
 	t.Parallel()
+	namespaceIsRestored(t, imitateVelero)
+}
+
+// namespaceBackup backs up the objects of a namespace, and returns the function that restores them.
+type namespaceBackup func(t *testing.T, ns string) (restore func())
+
+func namespaceIsRestored(t *testing.T, backUp namespaceBackup) {
+	t.Helper()
 	c := manifest(t, namespace(t), "two_instances")
 	c.Spec.Backup, c.Spec.Router = &mysqlv1.BackupSpec{}, framework.Router()
 	backedUp(t, c)
@@ -37,8 +45,7 @@ func TestPlatformNamespaceIsRestored(t *testing.T) {
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 	before, ids := ready(t, c, backupTimeout), backupIDs(t, c)
 
-	objects := exportNamespace(t, c.Namespace)
-	replaceNamespace(t, c.Namespace, objects)
+	replaceNamespace(t, c.Namespace, backUp)
 
 	ready(t, c, backupTimeout)
 	hasRouters(t, c, 2, 2*time.Minute)
@@ -86,8 +93,17 @@ func backupIDs(t *testing.T, c *mysqlv1.MySQLCluster) map[string]string {
 	return ids
 }
 
-// exportNamespace imitates Velero: it returns the objects in the order in which that restores them, without their
-// status, UIDs and owners.
+func imitateVelero(t *testing.T, ns string) (restore func()) {
+	t.Helper()
+	objects := exportNamespace(t, ns)
+	return func() {
+		for _, o := range objects {
+			must(t, client.IgnoreAlreadyExists(env.Create(t.Context(), o)))
+		}
+	}
+}
+
+// exportNamespace returns the objects in the order in which Velero restores them, without their status, UIDs and owners.
 func exportNamespace(t *testing.T, ns string) (objects []*unstructured.Unstructured) {
 	t.Helper()
 	included, err := labels.Parse("velero.io/exclude-from-backup!=true")
@@ -117,26 +133,27 @@ func exportNamespace(t *testing.T, ns string) (objects []*unstructured.Unstructu
 	return objects
 }
 
-// replaceNamespace deletes a namespace but not its volumes, and creates it again with the given objects.
-func replaceNamespace(t *testing.T, name string, objects []*unstructured.Unstructured) {
+// replaceNamespace backs up a namespace, deletes it but not its volumes, and restores it.
+func replaceNamespace(t *testing.T, name string, backUp namespaceBackup) {
 	t.Helper()
+	var claims corev1.PersistentVolumeClaimList
+	must(t, env.List(t.Context(), &claims, client.InNamespace(name)))
 	patchVolumes := func(patch string) {
-		for _, o := range objects {
-			if pv, _, _ := unstructured.NestedString(o.Object, "spec", "volumeName"); pv != "" {
-				mergePatch(t, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: pv}}, patch)
+		for _, claim := range claims.Items {
+			if claim.Labels["velero.io/exclude-from-backup"] == "" {
+				mergePatch(t, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}, patch)
 			}
 		}
 	}
 	patchVolumes(`{"spec":{"persistentVolumeReclaimPolicy":"Retain"}}`)
+	restore := backUp(t, name)
 	ns := &corev1.Namespace{}
 	must(t, env.Get(t.Context(), client.ObjectKey{Name: name}, ns))
 	must(t, env.Delete(t.Context(), ns))
 	eventually(t, backupTimeout, func() error {
 		return env.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: ns.Labels}})
 	})
-	patchVolumes(`{"spec":{"claimRef":null}}`)
-	for _, o := range objects {
-		must(t, client.IgnoreAlreadyExists(env.Create(t.Context(), o)))
-	}
+	patchVolumes(`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)
+	restore()
 	patchVolumes(`{"spec":{"persistentVolumeReclaimPolicy":"Delete"}}`)
 }

@@ -158,6 +158,10 @@ func (w *world) fromAllConnections(ctx context.Context, name, statement string, 
 	return interrupted.Load()
 }
 
+func TestLimitsStopASessionThatKeepsItsMemory(t *testing.T) {
+	limitedWorld(t, 0, 1024).instances["db-0"].growingSessionIsInterrupted()
+}
+
 func TestLimitsOnCPULeaveThePrimaryResponsive(t *testing.T) {
 	w := limitedWorld(t, 500, 4096, 4096)
 	w.commits("loading", createBulk, insertBulk(8))

@@ -14,7 +14,7 @@ import (
 )
 
 // waitTimeout is the timeout of every wait in the harness. It is long, for loaded machines.
-const waitTimeout = 90 * time.Second
+var waitTimeout time.Duration
 
 // ha is the state that the operator would keep in status.ha, with the primary's desired list.
 type ha struct {

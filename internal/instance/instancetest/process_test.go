@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/json"
+	"flag"
 	"fmt"
 	"log/slog"
 	"net"
@@ -14,6 +15,7 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/go-logr/logr"
 
@@ -68,6 +70,7 @@ func TestMain(m *testing.M) {
 		}
 		return
 	}
+	flag.DurationVar(&waitTimeout, "wait", 90*time.Second, "how long a test waits for a state")
 	m.Run()
 }
 

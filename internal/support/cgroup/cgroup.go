@@ -25,9 +25,10 @@ func (d Dir) MemoryLimit() int64 {
 	return 0
 }
 
-// MemoryInUse returns the memory of processes that the kernel cannot reclaim, or 0 if it is unknown.
+// MemoryInUse returns the memory of processes that the kernel cannot reclaim, or 0 if it is unknown. Only v2 counts
+// socket buffers against the limit.
 func (d Dir) MemoryInUse() int64 {
-	used, _ := sum(d.read("memory.stat", "memory/memory.stat"), "anon ", "rss ", "shmem ")
+	used, _ := sum(d.read("memory.stat", "memory/memory.stat"), "anon ", "rss ", "shmem ", "sock ")
 	return used
 }
 

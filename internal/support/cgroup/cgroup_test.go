@@ -21,7 +21,7 @@ func TestDirReadsBothVersions(t *testing.T) {
 		want  reading
 	}{
 		"v2": {map[string]string{
-			"memory.max": "536870912\n", "memory.stat": "anon 1000\nfile 7000\nshmem 200\nanon_thp 50\nactive_anon 900\n",
+			"memory.max": "536870912\n", "memory.stat": "anon 900\nsock 100\nfile 7000\nshmem 200\nanon_thp 50\nactive_anon 900\n",
 			"memory.events": "max 12\noom 3\noom_kill 2\noom_group_kill 1\n", "cpu.stat": "usage_usec 1500000\nuser_usec 9\n",
 		}, full},
 		"v1": {map[string]string{
