@@ -41,24 +41,27 @@ while :; do
 	while read -r name count; do [ "$name" = oom_kill ] && [ "$count" != 0 ] && kill -QUIT 1; done </sys/fs/cgroup/memory/memory.oom_control
 done 2>/dev/null`
 
+// The kubelet restarts a container at once the first time, so the primary may resume. The second kill must cause a failover.
 func (l loaded) killContainerForMemory(t *testing.T) {
 	c := read(t, l.c)
 	victim := c.Status.HA.Primary
-	l.guard.allow(func(i framework.Incident) bool {
-		return isFailover(i) || i.Kind == framework.OOMKill && i.Object == victim
-	})
-	l.underLoad(t, func(*framework.Load) {
-		_, _ = execute(t.Context(), c.Namespace, victim, naming.ContainerMySQL, "timeout", "60", "sh", "-c", exhaustMemory) // it dies with the container
+	l.guard.allow(func(i framework.Incident) bool { return isFailover(i) || i.Kind == framework.OOMKill && i.Object == victim })
+	l.underLoad(t, func(load *framework.Load) {
+		for earlier := range int32(2) {
+			_, _ = execute(t.Context(), c.Namespace, victim, naming.ContainerMySQL, "timeout", "60", "sh", "-c", exhaustMemory) // it dies with the container
+			eventually(t, 2*time.Minute, func() error {
+				all, err := pods(t.Context(), c)
+				must(t, err)
+				s := all[victim].Status.ContainerStatuses[0]
+				if last := s.LastTerminationState.Terminated; s.RestartCount <= earlier || !s.Ready || last == nil || last.Reason != "OOMKilled" {
+					return fmt.Errorf("the container has the status %+v", s)
+				}
+				return nil
+			})
+			must(t, load.Flows(guarded(t)))
+			ready(t, c, heavyTimeout)
+		}
 		replaced(t, c)
-		eventually(t, time.Minute, func() error {
-			all, err := pods(t.Context(), c)
-			must(t, err)
-			if last := all[victim].Status.ContainerStatuses[0].LastTerminationState.Terminated; last == nil || last.Reason != "OOMKilled" {
-				return fmt.Errorf("the container has ended with %+v", last)
-			}
-			return nil
-		})
-		ready(t, c, heavyTimeout)
 		reportsMessage(t, c, victim, "ran out of memory")
 	})
 }

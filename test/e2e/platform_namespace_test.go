@@ -125,6 +125,7 @@ func exportNamespace(t *testing.T, ns string) (objects []*unstructured.Unstructu
 			for field := range strings.FieldsSeq(removed) {
 				unstructured.RemoveNestedField(o.Object, strings.Split(field, ".")...)
 			}
+			unstructured.RemoveNestedField(o.Object, "metadata", "annotations", "pv.kubernetes.io/bind-completed")
 			if o.GetDeletionTimestamp() == nil {
 				objects = append(objects, &o)
 			}
@@ -151,6 +152,9 @@ func replaceNamespace(t *testing.T, name string, backUp namespaceBackup) {
 	must(t, env.Get(t.Context(), client.ObjectKey{Name: name}, ns))
 	must(t, env.Delete(t.Context(), ns))
 	eventually(t, backupTimeout, func() error {
+		// Without a change, the namespace controller waits for half of the pods' grace period.
+		poke := fmt.Appendf(nil, `{"metadata":{"annotations":{"example.com/poke":"%d"}}}`, time.Now().Unix()/5)
+		must(t, client.IgnoreNotFound(env.Patch(t.Context(), ns, client.RawPatch(client.Merge.Type(), poke))))
 		return env.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: ns.Labels}})
 	})
 	patchVolumes(`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)

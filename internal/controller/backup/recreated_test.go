@@ -44,6 +44,7 @@ func TestRecreatedBackupKeepsItsResultAndDeletesNoData(t *testing.T) {
 	e.succeed()
 	e.round()
 	before := e.backup("b")
+	before.Status.Conditions[0].Message = "this object was recreated, and was not run again; the earlier result: " + before.Status.Conditions[0].Message
 	for range 2 {
 		e.recreate(e.backup("b"))
 		e.round()

@@ -5,8 +5,10 @@ package runrecord
 import (
 	"encoding/json"
 	"reflect"
+	"strings"
 	"time"
 
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -101,6 +103,10 @@ func adoptResult(object client.Object, now time.Time) {
 	s := statusOf(object)
 	if s.clear(); json.Unmarshal(read(object).Status, s.whole) != nil || !s.phase.Finished() {
 		fail(object, now)
+	}
+	const notRepeated = "was not run again"
+	if c := meta.FindStatusCondition(*s.conditions, string(mysqlv1.ConditionComplete)); c != nil && !strings.Contains(c.Message, notRepeated) {
+		c.Message = "this object was recreated, and " + notRepeated + "; the earlier result: " + c.Message
 	}
 	for i := range *s.conditions {
 		(*s.conditions)[i].ObservedGeneration = object.GetGeneration()

@@ -27,15 +27,17 @@ const platforms = `
 | The official MySQL image. The operator needs only mysqld, mysql, mysqldump, sh and cat on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
-| cgroup v2 | *not tested* |
+| cgroup v2 on Linux 6.1 in QEMU: the instance manager and mysqld, without Kubernetes | **tested** |
+| cgroup v2: the failover after an OOM kill of the whole container | imitated |
 | OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, upgrades from 0.2.0 to 0.3.0 to 0.4.0, removal and reinstallation under load | **tested** |
 | OLM v1 | *not tested* |
 | Installation, upgrade and removal with Helm 4.3. Tests only lint the chart and compare it with the manifests | checked manually |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |
-| IPv6, another cluster domain and default-deny policies, with backups, restores, users and the router | **tested** |
+| IPv6, another cluster domain and default-deny policies, with backups, restores, an import, a standby, users and the router | **tested** |
 | OpenShift: assigned UIDs and the enforcement of owner references | imitated |
 | Service meshes: a sidecar that never exits | imitated |
-| Velero: the objects of a namespace, restored onto its retained volumes | imitated |
+| Velero 1.18.3: the objects of a namespace, restored onto its retained volumes | **tested** |
+| cert-manager 1.21.3, without its webhook: a server certificate from a CA issuer, renewed under load | **tested** |
 | Azure Blob Storage and Google Cloud Storage: emulators, and mocks of the token services | imitated |
 | The traffic of Istio and Linkerd, GKE Autopilot, node autoscalers, regions of AWS, Azure Database for MySQL | only read |
 | kind and the official HAProxy image, on which the release workflow runs the quickstart | *not tested* |
