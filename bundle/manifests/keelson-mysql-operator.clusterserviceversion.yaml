@@ -1434,8 +1434,8 @@ spec:
     * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 
     The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
-    cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of which you have
-    another copy.
+    Kubernetes on cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of
+    which you have another copy.
 
     ## Prerequisites
 

@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4f28ced0602e2015f3afa704cc9f1b219da3567dba9ff5e34844b6e9d891fff3
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cf3446a3fcae34293de1f738f8909e85b6408c8149f1ebd7ffe419162d1c866b
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -5006,8 +5006,8 @@ properties:
       * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
 
       The operator is tested with Debian's build of MySQL 9.7.4 and conda-forge's build of 8.4.2. The official MySQL image,
-      cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of which you have
-      another copy.
+      Kubernetes on cgroup v2, OpenShift and OLM v1 have not been tested. This is an alpha release: use it only with data of
+      which you have another copy.
 
       ## Prerequisites
 
@@ -5107,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4f28ced0602e2015f3afa704cc9f1b219da3567dba9ff5e34844b6e9d891fff3
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cf3446a3fcae34293de1f738f8909e85b6408c8149f1ebd7ffe419162d1c866b
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
