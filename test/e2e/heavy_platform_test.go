@@ -41,11 +41,13 @@ while :; do
 	while read -r name count; do [ "$name" = oom_kill ] && [ "$count" != 0 ] && kill -QUIT 1; done </sys/fs/cgroup/memory/memory.oom_control
 done 2>/dev/null`
 
-// The kubelet restarts a container at once the first time, so the primary may resume. The second kill must cause a failover.
+// The kubelet restarts a container at once the first time, so only the second kill must cause a failover.
 func (l loaded) killContainerForMemory(t *testing.T) {
 	c := read(t, l.c)
 	victim := c.Status.HA.Primary
-	l.guard.allow(func(i framework.Incident) bool { return isFailover(i) || i.Kind == framework.OOMKill && i.Object == victim })
+	l.guard.allow(func(i framework.Incident) bool {
+		return isFailover(i) || i.Kind == framework.OOMKill && i.Object == victim
+	})
 	l.underLoad(t, func(load *framework.Load) {
 		for earlier := range int32(2) {
 			_, _ = execute(t.Context(), c.Namespace, victim, naming.ContainerMySQL, "timeout", "60", "sh", "-c", exhaustMemory) // it dies with the container

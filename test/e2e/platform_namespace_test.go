@@ -103,7 +103,7 @@ func imitateVelero(t *testing.T, ns string) (restore func()) {
 	}
 }
 
-// exportNamespace returns the objects in the order in which Velero restores them, without their status, UIDs and owners.
+// exportNamespace returns the objects in the order in which Velero restores them, without status, UIDs and owners.
 func exportNamespace(t *testing.T, ns string) (objects []*unstructured.Unstructured) {
 	t.Helper()
 	included, err := labels.Parse("velero.io/exclude-from-backup!=true")

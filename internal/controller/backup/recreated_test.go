@@ -139,9 +139,9 @@ func TestRecreatedClusterKeepsTheNamesOfRestoredData(t *testing.T) {
 	})
 	e.reconcile(e.restores, "shop")
 	c := e.cluster()
-	for timeline, want := range map[string]string{"t1": "a&b clerk", "new data": "app app", "": "app app"} {
+	for timeline, want := range map[string]string{"t1": "a&b,clerk", "new data": "app,app", "": "app,app"} {
 		c.Status = mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{ClusterUID: timeline}}
-		if got := resources.InitDB(c); got.Database+" "+got.Owner != want {
+		if got := resources.InitDB(c); got.Database+","+got.Owner != want {
 			t.Errorf("on timeline %q: got %+v, want %s", timeline, got, want)
 		}
 	}
