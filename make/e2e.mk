@@ -66,7 +66,7 @@ e2e-rollback: needs-micromamba ## Undo upgrades of MySQL; needs micromamba.
 e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
 e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memory and CPU limits.
-e2e-heavy-faults: ## Kill and partition instances under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
+e2e-heavy-faults: ## Kill and partition instances, and restore a cluster and its namespace, under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
 e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
 e2e-heavy-migrations: needs-micromamba $(OLDEST_SOURCE_DIR)/installed ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
 $(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)

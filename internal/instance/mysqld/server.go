@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
 // Server is one mysqld process and the manager's connections to it.
@@ -105,7 +106,7 @@ func (s *Server) StopReceiver(ctx context.Context, within time.Duration) error {
 			thread = left
 		case <-tick.C:
 			if thread != 0 {
-				_ = unix.Tgkill(s.PID(), thread, unix.SIGALRM) // the thread may have just exited
+				_ = linux.InterruptThread(s.PID(), thread) // the thread may have just exited
 			}
 		}
 	}

@@ -51,3 +51,8 @@ func ExitedChild() (int, error) {
 		}
 	}
 }
+
+// InterruptThread ends the blocking system call of a thread in another process.
+func InterruptThread(pid, thread int) error {
+	return unix.Tgkill(pid, thread, unix.SIGALRM)
+}

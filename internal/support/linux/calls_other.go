@@ -29,3 +29,6 @@ func DependentGroup() *syscall.SysProcAttr { return &syscall.SysProcAttr{Setpgid
 
 // ExitedChild returns the PID of a child that has exited without reaping it, or 0 if there is none.
 func ExitedChild() (int, error) { return 0, errors.ErrUnsupported }
+
+// InterruptThread ends the blocking system call of a thread in another process.
+func InterruptThread(int, int) error { return errors.ErrUnsupported }
