@@ -300,7 +300,9 @@ func TestTheOldStreamIsKeptUntilNewCertificatesWork(t *testing.T) {
 	case <-time.After(5 * time.Second):
 		t.Fatal("the instance's port is closed")
 	}
-	changed(t, p)
+	for o, _ := p.Get(key); o.Snapshot.GetSequence() < 2; o, _ = p.Get(key) { // an earlier change may still be queued
+		changed(t, p)
+	}
 	if o, _ := p.Get(key); !o.Connected || o.Snapshot.GetState() != wire.State_STATE_DOWN {
 		t.Errorf("before the instance has the new CA: %v", o)
 	}
