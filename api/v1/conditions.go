@@ -30,6 +30,13 @@ const (
 	//     without those whose PVC is being deleted (VolumeClaimDeleted).
 	//   - Unknown: the cluster is not bootstrapped yet. Reason NotBootstrapped.
 	ConditionDurable ConditionType = "Durable"
+	// ConditionCatchUpBounded indicates whether a replica could take over within spec.failover.maxCatchUpTime. It is absent
+	// if that field is not set, and does not affect Ready.
+	//   - True: an in-sync replica is within the bound, or was a few seconds ago. Reason WithinBound.
+	//   - False: none is (ReplicasBehind, LongTransaction, ApplierStopped), the primary's pod must be restarted before it
+	//     can delay commits (RestartRequired), or the MySQL settings conflict with the field (InvalidSpec).
+	//   - Unknown: no in-sync replica reports an estimate. Reason NotMeasured.
+	ConditionCatchUpBounded ConditionType = "CatchUpBounded"
 	// ConditionProgressing indicates whether the operator is changing the cluster.
 	//   - True: a step is in progress. The reason is the planner's, RollingOut or Deleting.
 	//   - False: there is nothing to do (Steady), or the operator is waiting for user action (the planner's reason).
@@ -233,4 +240,24 @@ const (
 	ReasonContainerFailing Reason = "ContainerFailing"
 	// ReasonDeleting means that the cluster is being deleted. The message says what the deletion is waiting for.
 	ReasonDeleting Reason = "Deleting"
+)
+
+// Reasons of CatchUpBounded.
+const (
+	// ReasonWithinBound means that an in-sync replica can apply its backlog within spec.failover.maxCatchUpTime.
+	ReasonWithinBound Reason = "WithinBound"
+	// ReasonReplicasBehind means that every in-sync replica needs longer than spec.failover.maxCatchUpTime to apply its
+	// backlog. If this lasts although commits are delayed, give the instances more CPU or faster disks, or use fewer
+	// connections for writes.
+	ReasonReplicasBehind Reason = "ReplicasBehind"
+	// ReasonLongTransaction means that one transaction, DDL statement or lock holds up the replicas. Commits are not
+	// delayed, because that would not help. Split large changes into batches, and give every table a primary key.
+	ReasonLongTransaction Reason = "LongTransaction"
+	// ReasonApplierStopped means that no in-sync replica applies transactions, because each is a donor for a backup or a
+	// clone, or has an error. Commits are not delayed, because that would not help. A third instance keeps applying during
+	// a backup.
+	ReasonApplierStopped Reason = "ApplierStopped"
+	// ReasonNotMeasured means that no in-sync replica is running and reports how long it needs to catch up. Pods of
+	// releases before 0.5.0 report it after a restart.
+	ReasonNotMeasured Reason = "NotMeasured"
 )

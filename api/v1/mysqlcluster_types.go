@@ -344,6 +344,13 @@ type FailoverSpec struct {
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('1h')",message="delay must be between 0s and 1h, for example 10s"
 	// +optional
 	Delay *metav1.Duration `json:"delay,omitempty"`
+
+	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
+	// 10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
+	// the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('2s') && duration(self) <= duration('10m')",message="maxCatchUpTime must be between 2s and 10m, for example 5s"
+	// +optional
+	MaxCatchUpTime *metav1.Duration `json:"maxCatchUpTime,omitempty"`
 }
 
 // SwitchoverSpec configures planned primary changes.

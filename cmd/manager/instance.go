@@ -18,8 +18,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance"
 	"github.com/keelson-dev/mysql-operator/internal/instance/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/catchup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
@@ -69,11 +71,14 @@ func runInstance(args []string) error {
 func instanceComponents(cfg instance.Config) component.Set {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
-	shared := &component.SharedPool{} // a settings change can wait for a slow account statement (ADR 0055)
+	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
+	throttling := &component.SharedPool{} // only a primary delays commits, and only a replica lags
 	return component.Set{
 		accounts.NewService(paths, shared.DB),
 		binloghold.New(paths),
+		catchup.New(throttling.DB),
 		collector.New(paths),
+		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),

@@ -92,7 +92,7 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 	if err := errors.Join(addBackupControllers(mgr, reconciler, pool), addRouterController(mgr, reconciler, pool),
 		addAutopilot(mgr, reconciler, pool, auditor), addDiagnosis(mgr, reconciler, pool), addFleetUpgrade(mgr, image, options.upgradeLimit),
 		addAccountControllers(ctx, mgr, reconciler, pool, options.watchNamespaces),
-		addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
+		addFlowControl(mgr, reconciler, pool), addReadReplicaController(mgr, reconciler, options.concurrency)); err != nil {
 		return err
 	}
 

@@ -41,7 +41,7 @@ func (m *Manager) Ask(ctx context.Context, request *wire.AskRequest) (*wire.AskR
 	if err != nil {
 		return reply, nil //nolint:nilerr // a reply without GTID sets means unknown
 	}
-	reply.Gtid, reply.WritingRelayLog = wireSets(st), st.Channel.WritingRelayLog
+	reply.Gtid, reply.WritingRelayLog, reply.CatchUp = wireSets(st), st.Channel.WritingRelayLog, m.hub.Reports().CatchUp
 	for _, a := range st.Accounts {
 		if a.Locked {
 			reply.Locked = append(reply.Locked, a.Name)

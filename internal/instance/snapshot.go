@@ -47,6 +47,7 @@ type view struct {
 	// receiverDown is how long the receiver has been disconnected.
 	receiverDown  time.Duration
 	receiverIsNew bool
+	loadingPool   bool
 	up, down      time.Duration
 	hang          *wire.Hang // immutable
 	// waits is how long commits have waited without progress. mysqld's own measurement is lost when a user resets
@@ -97,6 +98,9 @@ func (m *Manager) publish() {
 // maxReportedUptime caps the reported uptime. A value that keeps rising would make every snapshot a new one.
 const maxReportedUptime = 10 * time.Second
 
+// maxPoolLoad limits how long the load of the buffer pool is reported, and so how long a switchover waits for it.
+const maxPoolLoad = time.Minute
+
 // viewServer adds the state of a responding server.
 func (m *Manager) viewServer(v *view) {
 	if m.commitsWait() && !m.commits.since.IsZero() {
@@ -105,6 +109,7 @@ func (m *Manager) viewServer(v *view) {
 	v.receiverDown, v.closed, v.mustClone = m.receiverDown(), m.memory.Closed(), m.mustClone
 	v.follows = m.memory.Follows()
 	v.receiverIsNew = m.receiver.isNew(m.status, m.upSince, time.Now())
+	v.loadingPool = m.status.LoadingBufferPool && time.Since(m.upSince) < maxPoolLoad
 	v.up = min(time.Since(m.upSince), maxReportedUptime)
 	v.startID, v.status, v.applied, v.opened = m.server.StartID, m.status, m.applied, m.memory.Opened()
 	if b, ok := m.memory.Barrier(); ok {
@@ -291,7 +296,7 @@ func wireServer(v view) *wire.Server {
 		SourceHost: c.SourceHost, Receiver: receiver(c), ApplierRunning: c.Applier,
 		ReceiverError: c.ReceiverError, ApplierError: c.ApplierError, NeedsClone: c.NeedsClone() || v.mustClone,
 		LagMilliseconds: lag(st), ReceiverDownMilliseconds: v.receiverDown.Milliseconds(), Feed: wireFeed(st.Feed),
-		ReceiverIsNew: v.receiverIsNew,
+		ReceiverIsNew: v.receiverIsNew, LoadingBufferPool: v.loadingPool,
 	}
 }
 

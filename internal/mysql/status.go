@@ -37,6 +37,8 @@ type Status struct {
 	ReplicaEnabled bool // rpl_semi_sync_replica_enabled
 	ReplicaStatus  bool
 
+	LoadingBufferPool bool // InnoDB reloads the pages that it had cached before a restart
+
 	DumpThreads []Session // connected binlog dump threads
 	Accounts    []Account // the operator's replication accounts
 	Channel     Channel
@@ -197,7 +199,7 @@ func gatherWait(ctx context.Context, conn *sql.Conn, st *Status) error {
 func gatherCounters(ctx context.Context, conn *sql.Conn, st *Status) error {
 	rows, err := conn.QueryContext(ctx, `SELECT VARIABLE_NAME, VARIABLE_VALUE FROM performance_schema.global_status
 		WHERE VARIABLE_NAME IN ('Rpl_semi_sync_source_status', 'Rpl_semi_sync_source_clients',
-			'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_replica_status')`)
+			'Rpl_semi_sync_source_wait_sessions', 'Rpl_semi_sync_replica_status', 'Innodb_buffer_pool_load_status')`)
 	return each(rows, err, func() error {
 		var name, value string
 		if err := rows.Scan(&name, &value); err != nil {
@@ -213,6 +215,8 @@ func gatherCounters(ctx context.Context, conn *sql.Conn, st *Status) error {
 			st.WaitSessions = n
 		case "rpl_semi_sync_replica_status":
 			st.ReplicaStatus = value == "ON"
+		case "innodb_buffer_pool_load_status": // "Loading buffer pool(s) from …", then "Loaded 128/512 pages"
+			st.LoadingBufferPool = strings.HasPrefix(value, "Load")
 		}
 		return nil
 	})

@@ -18,6 +18,7 @@ func validateDurations(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Erro
 		validateDuration(s.Replication.MaxAckDelay, 2*time.Second, time.Hour, path.Child("replication", "maxAckDelay"), messageMaxAckDelay),
 		validateDuration(s.Replication.MaxLag, time.Second, 24*time.Hour, path.Child("replication", "maxLag"), messageMaxLag),
 		validateDuration(s.Failover.Delay, 0, time.Hour, path.Child("failover", "delay"), messageFailoverDelay),
+		validateDuration(s.Failover.MaxCatchUpTime, 2*time.Second, 10*time.Minute, path.Child("failover", "maxCatchUpTime"), messageMaxCatchUpTime),
 		validateDuration(s.Switchover.Timeout, time.Second, 10*time.Minute, path.Child("switchover", "timeout"), messageSwitchoverTimeout),
 	)
 }

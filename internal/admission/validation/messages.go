@@ -19,6 +19,7 @@ const (
 	messageMaxAckDelay       = "maxAckDelay must be between 2s and 1h, for example 5s"
 	messageMaxLag            = "maxLag must be between 1s and 24h, for example 30s"
 	messageFailoverDelay     = "delay must be between 0s and 1h, for example 10s"
+	messageMaxCatchUpTime    = "maxCatchUpTime must be between 2s and 10m, for example 5s"
 	messageSwitchoverTimeout = "timeout must be between 1s and 10m, for example 5s"
 
 	messageSeriesChange    = "the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it"

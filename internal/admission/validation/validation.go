@@ -54,6 +54,7 @@ func validateAdmitted(c *mysqlv1.MySQLCluster) field.ErrorList {
 		validateStorage(&c.Spec.Storage, spec.Child("storage")),
 		validateSlowQueryTime(&c.Spec, spec.Child("monitoring", "slowQueryTime")),
 		validateTexts(&c.Spec, spec),
+		ValidateFlowControl(&c.Spec),
 		validateRouter(c.Spec.Router, spec.Child("router")),
 		validateAlerting(&c.Spec.Monitoring, spec.Child("monitoring")),
 		validateAutopilot(&c.Spec, spec.Child("autopilot")),

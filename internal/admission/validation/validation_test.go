@@ -127,6 +127,8 @@ func createRows() map[string]row {
 		},
 		"a negative delay":                 {func(s *spec) { s.Failover.Delay = duration(-1) }, "spec.failover.delay", messageFailoverDelay},
 		"a delay of two hours":             {func(s *spec) { s.Failover.Delay = duration(2 * time.Hour) }, "spec.failover.delay", messageFailoverDelay},
+		"a catch-up time of a second":      {func(s *spec) { s.Failover.MaxCatchUpTime = duration(time.Second) }, "spec.failover.maxCatchUpTime", messageMaxCatchUpTime},
+		"a catch-up time of an hour":       {func(s *spec) { s.Failover.MaxCatchUpTime = duration(time.Hour) }, "spec.failover.maxCatchUpTime", messageMaxCatchUpTime},
 		"a timeout of nothing":             {func(s *spec) { s.Switchover.Timeout = duration(0) }, "spec.switchover.timeout", messageSwitchoverTimeout},
 		"no storage":                       {func(s *spec) { s.Storage.Size = resource.Quantity{} }, "spec.storage.size", messageStorageSize},
 		"storage without a unit":           {func(s *spec) { s.Storage.Size = resource.MustParse("10") }, "spec.storage.size", messageStorageSize},

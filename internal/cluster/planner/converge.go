@@ -54,7 +54,7 @@ func noteOrder() []Reason {
 	return []Reason{
 		ReasonPrimaryDown, ReasonPrimaryClosed, ReasonTooFewInSync, ReasonReplicaRefused, ReasonReplicaLost,
 		ReasonRepairingReplica, ReasonProvisioning, ReasonJoiningReplica, ReasonInstanceMissing, ReasonSwitchoverGivenUp,
-		ReasonFenceRefused, ReasonInstanceFenced,
+		ReasonSwitchingOver, ReasonFenceRefused, ReasonInstanceFenced,
 	}
 }
 
@@ -129,6 +129,8 @@ func (c *convergence) noteBlockedSwitchover() {
 		c.notef(reason, "%s but remains the primary: fewer than %d other instances could continue without it", whyAutoSwitchover(c.primary), max(1, c.v.Spec.requiredCopies()))
 	case c.v.inSwitchoverCooldown(c.primary, c.report):
 		c.notef(reason, "%s but remains the primary for now: the cooldown after a previous primary change has not ended", whyAutoSwitchover(c.primary))
+	case c.v.HA.Opened && c.v.HA.Step != stepSwitchover && !hasWarmTarget(c.primary, c.report, targets):
+		c.notef(ReasonSwitchingOver, "%s; waiting up to a minute until %s has loaded its buffer pool", whyAutoSwitchover(c.primary), targets[0].Name)
 	}
 }
 

@@ -109,13 +109,14 @@ func chooseWinner(v View, answers []Instance) (winner Instance, refused map[stri
 func rankCandidates(v View, answers []Instance) []Instance {
 	return slices.SortedFunc(slices.Values(answers), func(a, b Instance) int {
 		return cmp.Or(
+			-compareBool(v.opensWithinBound(a, answers), v.opensWithinBound(b, answers)),
 			-cmp.Compare(countCompatible(a, answers), countCompatible(b, answers)),
 			-cmp.Compare(a.held().Count(), b.held().Count()),
-			compareBool(a.farBehind(maxFailoverLag), b.farBehind(maxFailoverLag)),
+			compareBool(a.farBehind(v.failoverLimit()), b.farBehind(v.failoverLimit())),
 			-compareBool(a.Name == v.HA.Target, b.Name == v.HA.Target),
 			compareBool(a.LastResort, b.LastResort),
 			compareBool(a.evacuationWanted(), b.evacuationWanted()),
-			cmp.Compare(a.backlog(), b.backlog()),
+			compareBacklogs(a, b),
 			cmp.Compare(a.Ordinal, b.Ordinal),
 		)
 	})
@@ -124,6 +125,9 @@ func rankCandidates(v View, answers []Instance) []Instance {
 func whyNotChosen(winner, i Instance) string {
 	if lacks := winner.held().Subtract(i.held()); !lacks.IsEmpty() {
 		return fmt.Sprintf("%s lacks %s, which %s has", i.Name, lacks, winner.Name)
+	}
+	if i.catchUp() > winner.catchUp()+time.Second {
+		return fmt.Sprintf("%s needs longer than %s to apply its backlog", i.Name, winner.Name)
 	}
 	return fmt.Sprintf("%s is an equally good candidate as %s", i.Name, winner.Name)
 }
@@ -137,22 +141,6 @@ func countCompatible(i Instance, all []Instance) int {
 		}
 	}
 	return n
-}
-
-// backlog returns how many received transactions the instance must apply before it can become the primary.
-func (i Instance) backlog() int64 {
-	r, _ := i.Report.Get()
-	sets, _ := r.GTID.Get()
-	return sets.Received.Subtract(sets.Executed).Count()
-}
-
-// farBehind reports whether an instance has too much to apply to open within timeout. It checks both lag and backlog,
-// because one transaction can take hours and many can take a moment.
-func (i Instance) farBehind(timeout time.Duration) bool {
-	r, _ := i.Report.Get()
-	s, _ := r.Server.Get()
-	lag, _ := s.Lag.Get() // unknown on a clone donor; the clone is aborted if the donor is elected
-	return lag > timeout || i.backlog() > growSlack
 }
 
 // compareBool orders false before true.

@@ -92,7 +92,7 @@ func worthElecting(v View, dead assessment) bool {
 	}
 	req, asked := v.promotionRequest()
 	wanted := asked && slices.ContainsFunc(all, func(i Instance) bool { return i.Name == req.Promote })
-	return wanted || opensSoon(v, all, running) || dead.downFor > waitForPrimary && len(all) > 0 && (!primaryRecovering(v) || len(all) >= v.Spec.requiredCopies())
+	return wanted || opensSoon(v, all, running) && !v.primaryRestartsSooner(all) || dead.downFor > waitForPrimary && len(all) > 0 && (!primaryRecovering(v) || len(all) >= v.Spec.requiredCopies())
 }
 
 // primaryRecovering reports whether the primary's mysqld is starting, which can take minutes after a crash. If it were
@@ -109,7 +109,7 @@ func primaryRecovering(v View) bool {
 // replicas keep applying in the meantime.
 func opensSoon(v View, all, running []Instance) bool {
 	return slices.ContainsFunc(running, func(m Instance) bool {
-		return !m.farBehind(maxFailoverLag) && len(all)+len(replicaOnlyInstances(v, m, all)) >= v.Spec.requiredCopies()
+		return !m.farBehind(v.failoverLimit()) && len(all)+len(replicaOnlyInstances(v, m, all)) >= v.Spec.requiredCopies()
 	})
 }
 
@@ -210,11 +210,17 @@ func assessStuck(v View) assessment {
 			// over after a delay: if neither can apply a transaction, they would otherwise replace each other every few
 			// seconds.
 			return assessment{dead: true, downFor: v.Now.Sub(v.HA.StepDeadline), why: whyBroken(p)}
-		case p.farBehind(maxFailoverLag) && !i.farBehind(maxFailoverLag):
+		case v.opensSooner(i, p):
 			return assessment{dead: true, permanent: true, why: p.Name + " has a large apply backlog and cannot open, while " + m.Name + " has no such backlog"}
 		}
 	}
 	return assessment{}
+}
+
+// opensSooner reports whether a member could open before a new primary that is far behind. One that lacks some of the
+// primary's transactions needs other replicas. Without them the two would replace each other until the backlog is gone.
+func (v View) opensSooner(i, primary Instance) bool {
+	return primary.farBehind(v.failoverLimit()) && !i.farBehind(v.failoverLimit()) && (i.held().Contains(primary.held()) || opensWith(v, i))
 }
 
 // assessIsolated detects a running primary to which so few members are connected that it cannot acknowledge commits.
@@ -259,7 +265,7 @@ func elect(v View) (Decision, bool) {
 	}
 	answers, waiting, refused := collectAnswers(v)
 	if len(answers) > 0 && (len(waiting) == 0 || v.answerWaitOver(answers, waiting)) {
-		return promote(v, answers, refused), true
+		return finishElection(v, answers, refused), true
 	}
 	if now := assessPrimary(v); len(waiting) == 0 && now.permanent {
 		return refuseNoCandidate(now, refused), true
@@ -296,6 +302,16 @@ func collectAnswers(v View) (got, waiting []Instance, refused map[string]string)
 		waiting = append(waiting, i)
 	}
 	return got, waiting, refused
+}
+
+// finishElection promotes the winner, unless the primary of record can accept writes sooner.
+func finishElection(v View, answers []Instance, refused map[string]string) Decision {
+	if v.HA.Target != "" || assessPrimary(v).permanent || !v.primaryRestartsSooner(answers) {
+		return promote(v, answers, refused)
+	}
+	d := abortElection(v, refused)
+	d.Because = []string{rankCandidates(v, answers)[0].Name + " has a large apply backlog: " + v.HA.Primary + " resumes as the primary when it can"}
+	return d
 }
 
 func promote(v View, answers []Instance, refused map[string]string) Decision {

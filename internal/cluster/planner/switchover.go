@@ -30,10 +30,16 @@ func beginSwitchover(v View) (Decision, bool) {
 		return answerRequest(v, req), true
 	}
 	targets, enough := autoSwitchoverTargets(v, r)
-	if !enough || len(targets) == 0 || !needsAutoSwitchover(p, r) || v.inSwitchoverCooldown(p, r) {
+	if !enough || !hasWarmTarget(p, r, targets) || !needsAutoSwitchover(p, r) || v.inSwitchoverCooldown(p, r) {
 		return Decision{}, false
 	}
 	return startSwitchover(v, targets[0].Name, whyAutoSwitchover(p)), true
+}
+
+// hasWarmTarget reports whether the best target has loaded its buffer pool, or there is no time to wait for that. The
+// instance limits the wait, by reporting the load for at most a minute.
+func hasWarmTarget(p Instance, r Report, targets []Instance) bool {
+	return len(targets) > 0 && (!targets[0].loadsBufferPool() || terminating(p, r) || p.FenceWanted)
 }
 
 // needsAutoSwitchover reports whether the primary is terminating, or should be moved and is able to close.
@@ -158,7 +164,8 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 	})
 	slices.SortFunc(targets, func(a, b Instance) int {
 		return cmp.Or(compareBool(a.Leaving, b.Leaving), compareBool(a.LastResort, b.LastResort),
-			compareBool(a.isDonor(), b.isDonor()), cmp.Compare(a.backlog(), b.backlog()), cmp.Compare(a.Ordinal, b.Ordinal))
+			compareBool(a.isDonor(), b.isDonor()), compareBool(a.loadsBufferPool(), b.loadsBufferPool()),
+			compareBacklogs(a, b), cmp.Compare(a.Ordinal, b.Ordinal))
 	})
 	return targets, refused
 }

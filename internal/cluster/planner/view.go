@@ -53,6 +53,8 @@ type Spec struct {
 	Preferred bool
 	// FailoverDelay is how long a primary may be down before a failover; 0 means no delay.
 	FailoverDelay time.Duration
+	// MaxCatchUp is how long a new primary should need at most to apply its backlog; 0 means no bound.
+	MaxCatchUp time.Duration
 	// MaxAckDelay is how long a commit may wait for a connected member; 0 means no limit.
 	MaxAckDelay time.Duration
 	// SwitchoverTimeout is how long a switchover may block clients; 0 means the default.
@@ -268,6 +270,8 @@ type Report struct {
 	DownFor time.Duration
 	// Hang describes a server that is running but makes no progress.
 	Hang Hang
+	// CatchUp is the estimated time to apply what it has received. Releases before 0.5.0 send none.
+	CatchUp Known[time.Duration]
 }
 
 // HangKind is the symptom of a hang.
@@ -370,6 +374,8 @@ type Server struct {
 	ReceiverDown time.Duration
 	// ReceiverIsNew is true for a limited time after a receiver that does not acknowledge has connected.
 	ReceiverIsNew bool
+	// LoadingBufferPool is true for a limited time while a restarted server reloads its cache.
+	LoadingBufferPool bool
 	// Lag is the age of the transaction that a replica is applying; 0 if it has applied everything it received.
 	Lag Known[time.Duration]
 }

@@ -35,7 +35,11 @@ func (s *scope) whyNoReads(name string) string {
 	if s.pods[name] == nil || s.changesPrimary() || !isReplica(s.observations[name].Snapshot) || !s.lags(name) {
 		return ""
 	}
-	return fmt.Sprintf("lagging; will serve reads through %s when it is less than %s behind", naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
+	because := ""
+	if cause := s.observations[name].Snapshot.GetCatchUp().GetCause(); cause != "" {
+		because = " because it " + cause
+	}
+	return fmt.Sprintf("lagging%s; will serve reads through %s when it is less than %s behind", because, naming.ServiceRO(s.cluster.Name), rejoinLag(s.cluster))
 }
 
 // recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag. That is

@@ -156,6 +156,6 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 func belongsToOtherController(c metav1.Condition) bool {
 	return spec.IsClusterCondition(c) || slices.Contains([]mysqlv1.ConditionType{
 		mysqlv1.ConditionRouterReady, mysqlv1.ConditionPerformanceNormal, mysqlv1.ConditionInitialSQLApplied,
-		mysqlv1.ConditionImported, mysqlv1.ConditionSitesReady,
+		mysqlv1.ConditionImported, mysqlv1.ConditionSitesReady, mysqlv1.ConditionCatchUpBounded,
 	}, mysqlv1.ConditionType(c.Type))
 }

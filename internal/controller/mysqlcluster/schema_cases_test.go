@@ -112,6 +112,7 @@ func changedOutputs() map[string]map[string]string {
 		"planner input": {
 			"replicas": "5", "failover.delay": "7s", "switchover.timeout": "7s", "replication.minInSync": "3",
 			"replication.dataDurability": "Preferred", "replication.errantPolicy": "Manual", "replication.maxAckDelay": "7s",
+			"failover.maxCatchUpTime": "7s",
 		},
 		"PrometheusRule": {
 			"monitoring.labels": "{release: prometheus}", "monitoring.disabledAlerts": "[MySQLDiskIsSlow]",

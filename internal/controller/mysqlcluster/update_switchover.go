@@ -36,14 +36,15 @@ func requestUpdateSwitchover(s *scope, view *planner.View) {
 	}
 }
 
-// updateSwitchoverTarget returns the target of the switchover in progress, or else a replica that has caught up.
+// updateSwitchoverTarget returns the target of the switchover in progress, or else a replica that has caught up and has
+// loaded its buffer pool.
 func updateSwitchoverTarget(s *scope, view *planner.View) string {
 	if view.HA.Target != "" {
 		return view.HA.Target
 	}
 	for _, member := range view.HA.InSync {
 		server := s.observations[member.Name].Snapshot.GetServer()
-		if member.Name != view.HA.Primary && server != nil && server.GetLagMilliseconds() <= time.Second.Milliseconds() {
+		if member.Name != view.HA.Primary && server != nil && !server.GetLoadingBufferPool() && server.GetLagMilliseconds() <= time.Second.Milliseconds() {
 			return member.Name
 		}
 	}

@@ -49,6 +49,7 @@ func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {
 		Owner:             initdb.Owner,
 		Preferred:         spec.Replication.DataDurability == mysqlv1.DurabilityPreferred,
 		FailoverDelay:     duration(spec.Failover.Delay),
+		MaxCatchUp:        duration(spec.Failover.MaxCatchUpTime),
 		MaxAckDelay:       duration(spec.Replication.MaxAckDelay),
 		SwitchoverTimeout: duration(spec.Switchover.Timeout),
 		Follow:            importsData(cluster),

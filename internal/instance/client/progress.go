@@ -21,6 +21,9 @@ func encodeState(s *wire.Snapshot) []byte {
 	if hang := s.GetHang(); hang != nil {
 		defer replace(&hang.Milliseconds, 0)()
 	}
+	if s.GetCatchUp() != nil {
+		defer replace(&s.CatchUp, &wire.CatchUp{})()
+	}
 	if server := s.GetServer(); server != nil {
 		defer replace(&server.LagMilliseconds, 0)()
 		defer replace(&server.WaitSessions, 0)()

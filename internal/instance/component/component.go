@@ -37,8 +37,8 @@ type Env struct {
 	OpenDB func(account string, maxConns int) (*sql.DB, error)
 	// Ask returns the marker and the GTID sets of another instance of the cluster. It takes at most two seconds.
 	Ask func(ctx context.Context, instance string) (*wire.AskReply, error)
-	// ReportDrift adds reverted variables to the snapshot, in place of earlier ones.
-	ReportDrift func(*wire.Drift)
+	// Report changes what the components add to the following snapshots.
+	Report func(change func(*server.Reports))
 	// Log is named after the component.
 	Log logr.Logger
 }

@@ -16,7 +16,7 @@ import (
 // MaxConnections is how many database connections all components may have together. They come out of the connections
 // that mycnf reserves from applications, so that they never take the slot of a replica that must log in to acknowledge
 // commits. To raise this limit, raise that reserve too; an archtest compares them.
-const MaxConnections = 8
+const MaxConnections = 9
 
 // budget counts the connections that are assigned to components.
 type budget struct {

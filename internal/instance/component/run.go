@@ -13,6 +13,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
@@ -27,7 +28,7 @@ type Host struct {
 	Ask    func(ctx context.Context, instance string) (*wire.AskReply, error)
 	Log    logr.Logger
 
-	ReportDrift func(*wire.Drift)
+	Report func(change func(*server.Reports))
 }
 
 // Run runs all components until ctx is canceled, and then waits for them for at most stopTimeout. It returns no error,
@@ -58,7 +59,7 @@ func supervise(ctx context.Context, r Registration, host Host, connections *budg
 	for {
 		started := time.Now()
 		dbs := &pools{paths: host.Paths, budget: connections}
-		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, ReportDrift: host.ReportDrift, Log: log})
+		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, Report: host.Report, Log: log})
 		dbs.close()
 		if err == nil {
 			return

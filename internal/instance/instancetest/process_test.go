@@ -21,8 +21,10 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance"
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/catchup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
@@ -99,9 +101,12 @@ func runManager(file string) error {
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
+	throttling := &component.SharedPool{}
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
+		catchup.New(throttling.DB),
 		collector.New(cfg.Paths),
+		throttling.From(flowcontrol.New(cfg.Paths)),
 		numbering.New(cfg.Paths),
 		pressure.New(cfg.Paths),
 		querylog.New(cfg.Paths),

@@ -97,7 +97,8 @@ func (a *applier) report(env component.Env, err error) {
 	a.logged = text
 	if p := a.process; p != nil && len(p.reverted) > 0 {
 		env.Log.Info("Reverted manual changes of variables", "variables", p.reverted)
-		env.ReportDrift(&wire.Drift{RevertedAtMilliseconds: time.Now().UnixMilli(), Variables: p.reverted})
+		drift := &wire.Drift{RevertedAtMilliseconds: time.Now().UnixMilli(), Variables: p.reverted}
+		env.Report(func(r *server.Reports) { r.Drift = drift })
 		p.reverted = nil
 	}
 }

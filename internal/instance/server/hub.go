@@ -19,8 +19,15 @@ type Hub struct {
 	readers int
 	// left is when the last reader disconnected, or when the hub was created.
 	left time.Time
-	// drift is added to every snapshot.
-	drift *wire.Drift
+	// reports are added to every snapshot.
+	reports Reports
+}
+
+// Reports are the parts of a snapshot that components provide. A message must not be modified once it is set.
+type Reports struct {
+	Drift                  *wire.Drift
+	CatchUp                *wire.CatchUp
+	MaxCatchUpMilliseconds *int64
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -45,13 +52,26 @@ func (h *Hub) Amend(change func(*wire.Snapshot)) {
 	h.publish(s)
 }
 
-// ReportDrift adds reverted variables to the latest snapshot and to all later ones.
-func (h *Hub) ReportDrift(drift *wire.Drift) {
-	h.Amend(func(*wire.Snapshot) { h.drift = drift })
+// Report changes the reports for all later snapshots. It publishes none itself: a component that derives its report from
+// each snapshot would double their number.
+func (h *Hub) Report(change func(*Reports)) {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	change(&h.reports)
+}
+
+// Reports returns the current reports, which may be newer than the latest snapshot.
+func (h *Hub) Reports() Reports {
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	return h.reports
 }
 
 func (h *Hub) publish(s *wire.Snapshot) {
-	s.Drift = h.drift
+	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
+	if s.GetServer() != nil {
+		s.CatchUp = h.reports.CatchUp
+	}
 	s.Sequence = h.latest.GetSequence()
 	if proto.Equal(s, h.latest) {
 		return

@@ -126,6 +126,7 @@ func values() []value {
 			lag := s.GetServer().GetLagMilliseconds()
 			return float64(lag) / 1000, s.GetServer() != nil && lag >= 0
 		}),
+		gauge("catch_up_seconds", "Estimated time that the replica needs to apply what it has received.", catchUp),
 		gauge("clone_received_bytes", "Bytes received by the clone in progress.", func(s *wire.Snapshot, _ Usage) (float64, bool) {
 			return float64(s.GetClone().GetBytes()), s.GetClone() != nil
 		}),
@@ -165,6 +166,10 @@ func unapplied(s *wire.Snapshot, _ Usage) (float64, bool) {
 	received, errReceived := gtid.Parse(s.GetGtid().GetReceived())
 	executed, errExecuted := gtid.Parse(s.GetGtid().GetExecuted())
 	return float64(received.Subtract(executed).Count()), s.GetGtid() != nil && !s.GetOffline() && errReceived == nil && errExecuted == nil
+}
+
+func catchUp(s *wire.Snapshot, _ Usage) (float64, bool) {
+	return s.GetCatchUp().Time().Seconds(), s.GetCatchUp() != nil && s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA
 }
 
 func waitsFor(s *wire.Server) float64 {

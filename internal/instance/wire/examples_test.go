@@ -102,6 +102,12 @@ func examples() map[string]proto.Message {
 			Instance: "db-0", State: wire.State_STATE_RUNNING, Volume: &wire.Volume{SizeBytes: 10 << 30, UsedBytes: 10 << 30, Slow: true},
 			Hang: &wire.Hang{Kind: wire.HangKind_HANG_KIND_DISK, Milliseconds: 3000, Why: "the volume takes no writes: no space left on device", Full: true},
 		},
+		"snapshot-behind": &wire.Snapshot{
+			Instance: "db-1", Server: &wire.Server{LoadingBufferPool: true}, MaxCatchUpMilliseconds: new(int64(2000)),
+			CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 250, StalledMilliseconds: 200, Cause: "applies many transactions on `a`.`b`"},
+		},
+		"behind":    &wire.AskReply{Instance: "db-1", CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 1000, ApplierStopped: true}},
+		"set-bound": &wire.SetBoundRequest{Milliseconds: 2000},
 		"ask":       &wire.AskRequest{Instance: "db-0"},
 		"ask-reply": &wire.AskReply{Instance: "db-1", Marker: markerOfReplica(), Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7"}, SourceUuid: uuid0, Locked: []string{"keelson_repl_2"}},
 		"stopping":  &wire.AskReply{Instance: "db-1", StopRequested: true},

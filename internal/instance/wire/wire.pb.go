@@ -1018,8 +1018,12 @@ type Snapshot struct {
 	BackupLease       bool               `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"`                  // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
 	Drift             *Drift             `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                                  // the latest; absent if there was none since the manager started
 	ServerCertificate *ServerCertificate `protobuf:"bytes,40,opt,name=server_certificate,json=serverCertificate,proto3" json:"server_certificate,omitempty"` // releases before 0.3.0 do not send it
-	unknownFields     protoimpl.UnknownFields
-	sizeCache         protoimpl.SizeCache
+	CatchUp           *CatchUp           `protobuf:"bytes,41,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`                               // absent while mysqld is not responding; releases before 0.5.0 do not send it
+	// max_catch_up_milliseconds is the bound that FlowControl.SetBound has stored, or 0 for none. Releases before 0.5.0 do
+	// not send it.
+	MaxCatchUpMilliseconds *int64 `protobuf:"varint,42,opt,name=max_catch_up_milliseconds,json=maxCatchUpMilliseconds,proto3,oneof" json:"max_catch_up_milliseconds,omitempty"`
+	unknownFields          protoimpl.UnknownFields
+	sizeCache              protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
@@ -1255,6 +1259,99 @@ func (x *Snapshot) GetServerCertificate() *ServerCertificate {
 	return nil
 }
 
+func (x *Snapshot) GetCatchUp() *CatchUp {
+	if x != nil {
+		return x.CatchUp
+	}
+	return nil
+}
+
+func (x *Snapshot) GetMaxCatchUpMilliseconds() int64 {
+	if x != nil && x.MaxCatchUpMilliseconds != nil {
+		return *x.MaxCatchUpMilliseconds
+	}
+	return 0
+}
+
+// CatchUp estimates how long the instance needs to apply what it has received.
+type CatchUp struct {
+	state               protoimpl.MessageState `protogen:"open.v1"`
+	Milliseconds        int64                  `protobuf:"varint,1,opt,name=milliseconds,proto3" json:"milliseconds,omitempty"`
+	Rate                float64                `protobuf:"fixed64,2,opt,name=rate,proto3" json:"rate,omitempty"`                                                         // transactions per second that the estimate assumes; 0 without a backlog
+	StalledMilliseconds int64                  `protobuf:"varint,3,opt,name=stalled_milliseconds,json=stalledMilliseconds,proto3" json:"stalled_milliseconds,omitempty"` // how long the running applier has committed nothing
+	ApplierStopped      bool                   `protobuf:"varint,4,opt,name=applier_stopped,json=applierStopped,proto3" json:"applier_stopped,omitempty"`                // only with a backlog
+	// cause says what a lagging applier is doing, without literals, such as "applies many transactions on `a`.`b`". It is
+	// empty if that is unknown.
+	Cause         string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *CatchUp) Reset() {
+	*x = CatchUp{}
+	mi := &file_wire_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *CatchUp) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*CatchUp) ProtoMessage() {}
+
+func (x *CatchUp) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use CatchUp.ProtoReflect.Descriptor instead.
+func (*CatchUp) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *CatchUp) GetMilliseconds() int64 {
+	if x != nil {
+		return x.Milliseconds
+	}
+	return 0
+}
+
+func (x *CatchUp) GetRate() float64 {
+	if x != nil {
+		return x.Rate
+	}
+	return 0
+}
+
+func (x *CatchUp) GetStalledMilliseconds() int64 {
+	if x != nil {
+		return x.StalledMilliseconds
+	}
+	return 0
+}
+
+func (x *CatchUp) GetApplierStopped() bool {
+	if x != nil {
+		return x.ApplierStopped
+	}
+	return false
+}
+
+func (x *CatchUp) GetCause() string {
+	if x != nil {
+		return x.Cause
+	}
+	return ""
+}
+
 // ServerCertificate is an instance's use of the certificate from spec.tls.secretRef.
 type ServerCertificate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1267,7 +1364,7 @@ type ServerCertificate struct {
 
 func (x *ServerCertificate) Reset() {
 	*x = ServerCertificate{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1279,7 +1376,7 @@ func (x *ServerCertificate) String() string {
 func (*ServerCertificate) ProtoMessage() {}
 
 func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1292,7 +1389,7 @@ func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerCertificate.ProtoReflect.Descriptor instead.
 func (*ServerCertificate) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *ServerCertificate) GetRevision() string {
@@ -1327,7 +1424,7 @@ type Drift struct {
 
 func (x *Drift) Reset() {
 	*x = Drift{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1339,7 +1436,7 @@ func (x *Drift) String() string {
 func (*Drift) ProtoMessage() {}
 
 func (x *Drift) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1352,7 +1449,7 @@ func (x *Drift) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drift.ProtoReflect.Descriptor instead.
 func (*Drift) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Drift) GetRevertedAtMilliseconds() int64 {
@@ -1381,7 +1478,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1393,7 +1490,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1406,7 +1503,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1443,7 +1540,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1552,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1565,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1536,7 +1633,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1548,7 +1645,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1561,7 +1658,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -1730,7 +1827,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1742,7 +1839,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1755,7 +1852,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -1826,15 +1923,17 @@ type Server struct {
 	LagMilliseconds          int64         `protobuf:"varint,28,opt,name=lag_milliseconds,json=lagMilliseconds,proto3" json:"lag_milliseconds,omitempty"`                              // of the applier; -1 when unknown
 	ReceiverDownMilliseconds int64         `protobuf:"varint,29,opt,name=receiver_down_milliseconds,json=receiverDownMilliseconds,proto3" json:"receiver_down_milliseconds,omitempty"` // how long the receiver has been disconnected; 0 while connected
 	// receiver_is_new is true for 30 s after the receiver has connected, unless it acknowledges.
-	ReceiverIsNew bool  `protobuf:"varint,33,opt,name=receiver_is_new,json=receiverIsNew,proto3" json:"receiver_is_new,omitempty"`
-	Feed          *Feed `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"` // absent unless the server has the channel of a following primary
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	ReceiverIsNew bool `protobuf:"varint,33,opt,name=receiver_is_new,json=receiverIsNew,proto3" json:"receiver_is_new,omitempty"`
+	// loading_buffer_pool is true while InnoDB reloads its buffer pool, for at most a minute after mysqld began to respond.
+	LoadingBufferPool bool  `protobuf:"varint,34,opt,name=loading_buffer_pool,json=loadingBufferPool,proto3" json:"loading_buffer_pool,omitempty"`
+	Feed              *Feed `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"` // absent unless the server has the channel of a following primary
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
 }
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1846,7 +1945,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1859,7 +1958,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Server) GetStartId() string {
@@ -2065,6 +2164,13 @@ func (x *Server) GetReceiverIsNew() bool {
 	return false
 }
 
+func (x *Server) GetLoadingBufferPool() bool {
+	if x != nil {
+		return x.LoadingBufferPool
+	}
+	return false
+}
+
 func (x *Server) GetFeed() *Feed {
 	if x != nil {
 		return x.Feed
@@ -2084,7 +2190,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2096,7 +2202,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2109,7 +2215,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Feed) GetReceiver() ReceiverState {
@@ -2145,7 +2251,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2157,7 +2263,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2170,7 +2276,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2199,7 +2305,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2211,7 +2317,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2224,7 +2330,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2264,7 +2370,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2276,7 +2382,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2289,7 +2395,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2315,14 +2421,15 @@ type AskReply struct {
 	ServerAnchors     []byte `protobuf:"bytes,8,opt,name=server_anchors,json=serverAnchors,proto3" json:"server_anchors,omitempty"`
 	// writing_relay_log is true while the receiver writes, syncs or rotates the relay log. It acknowledges only afterwards.
 	// Releases before 0.4.0 do not send it.
-	WritingRelayLog bool `protobuf:"varint,9,opt,name=writing_relay_log,json=writingRelayLog,proto3" json:"writing_relay_log,omitempty"`
+	WritingRelayLog bool     `protobuf:"varint,9,opt,name=writing_relay_log,json=writingRelayLog,proto3" json:"writing_relay_log,omitempty"`
+	CatchUp         *CatchUp `protobuf:"bytes,10,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"` // as in Snapshot
 	unknownFields   protoimpl.UnknownFields
 	sizeCache       protoimpl.SizeCache
 }
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2334,7 +2441,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2347,7 +2454,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2413,6 +2520,13 @@ func (x *AskReply) GetWritingRelayLog() bool {
 	return false
 }
 
+func (x *AskReply) GetCatchUp() *CatchUp {
+	if x != nil {
+		return x.CatchUp
+	}
+	return nil
+}
+
 type LendCloneRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Recipient     string                 `protobuf:"bytes,1,opt,name=recipient,proto3" json:"recipient,omitempty"`
@@ -2422,7 +2536,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2434,7 +2548,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2447,7 +2561,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2468,7 +2582,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2480,7 +2594,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2493,7 +2607,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2520,7 +2634,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2532,7 +2646,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2545,7 +2659,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2570,7 +2684,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2582,7 +2696,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2595,7 +2709,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2669,7 +2783,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xeb\b\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xfe\t\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2701,8 +2815,17 @@ const file_wire_proto_rawDesc = "" +
 	"\x06volume\x18\x1b \x01(\v2\x17.keelson.wire.v1.VolumeR\x06volume\x12!\n" +
 	"\fbackup_lease\x18\x1c \x01(\bR\vbackupLease\x12,\n" +
 	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05drift\x12Q\n" +
-	"\x12server_certificate\x18( \x01(\v2\".keelson.wire.v1.ServerCertificateR\x11serverCertificateB\t\n" +
-	"\a_errant\"k\n" +
+	"\x12server_certificate\x18( \x01(\v2\".keelson.wire.v1.ServerCertificateR\x11serverCertificate\x123\n" +
+	"\bcatch_up\x18) \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x12>\n" +
+	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01B\t\n" +
+	"\a_errantB\x1c\n" +
+	"\x1a_max_catch_up_milliseconds\"\xb3\x01\n" +
+	"\aCatchUp\x12\"\n" +
+	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x12\n" +
+	"\x04rate\x18\x02 \x01(\x01R\x04rate\x121\n" +
+	"\x14stalled_milliseconds\x18\x03 \x01(\x03R\x13stalledMilliseconds\x12'\n" +
+	"\x0fapplier_stopped\x18\x04 \x01(\bR\x0eapplierStopped\x12\x14\n" +
+	"\x05cause\x18\x05 \x01(\tR\x05cause\"k\n" +
 	"\x11ServerCertificate\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\tR\brevision\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\tR\vfingerprint\x12\x18\n" +
@@ -2751,7 +2874,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +
 	"\x05owned\x18\x03 \x01(\tR\x05owned\x12\x16\n" +
-	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xf0\b\n" +
+	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xa0\t\n" +
 	"\x06Server\x12\x19\n" +
 	"\bstart_id\x18\x01 \x01(\tR\astartId\x12\x1f\n" +
 	"\vserver_uuid\x18\x02 \x01(\tR\n" +
@@ -2785,7 +2908,8 @@ const file_wire_proto_rawDesc = "" +
 	"needsClone\x12)\n" +
 	"\x10lag_milliseconds\x18\x1c \x01(\x03R\x0flagMilliseconds\x12<\n" +
 	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\x12&\n" +
-	"\x0freceiver_is_new\x18! \x01(\bR\rreceiverIsNew\x12)\n" +
+	"\x0freceiver_is_new\x18! \x01(\bR\rreceiverIsNew\x12.\n" +
+	"\x13loading_buffer_pool\x18\" \x01(\bR\x11loadingBufferPool\x12)\n" +
 	"\x04feed\x18  \x01(\v2\x15.keelson.wire.v1.FeedR\x04feed\"\x8e\x01\n" +
 	"\x04Feed\x12:\n" +
 	"\breceiver\x18\x01 \x01(\x0e2\x1e.keelson.wire.v1.ReceiverStateR\breceiver\x12%\n" +
@@ -2801,7 +2925,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\xe5\x02\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\"\x9a\x03\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
@@ -2812,7 +2936,9 @@ const file_wire_proto_rawDesc = "" +
 	"\x0estop_requested\x18\x06 \x01(\bR\rstopRequested\x12-\n" +
 	"\x12server_fingerprint\x18\a \x01(\tR\x11serverFingerprint\x12%\n" +
 	"\x0eserver_anchors\x18\b \x01(\fR\rserverAnchors\x12*\n" +
-	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\"0\n" +
+	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\x123\n" +
+	"\bcatch_up\x18\n" +
+	" \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\"0\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
@@ -2880,7 +3006,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 28)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -2896,27 +3022,28 @@ var file_wire_proto_goTypes = []any{
 	(*RoleOrder)(nil),          // 11: keelson.wire.v1.RoleOrder
 	(*RewindOrder)(nil),        // 12: keelson.wire.v1.RewindOrder
 	(*Snapshot)(nil),           // 13: keelson.wire.v1.Snapshot
-	(*ServerCertificate)(nil),  // 14: keelson.wire.v1.ServerCertificate
-	(*Drift)(nil),              // 15: keelson.wire.v1.Drift
-	(*Volume)(nil),             // 16: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 17: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 18: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 19: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 20: keelson.wire.v1.Server
-	(*Feed)(nil),               // 21: keelson.wire.v1.Feed
-	(*Hearsay)(nil),            // 22: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 23: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 24: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 25: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 26: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 27: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 28: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 29: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 30: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 31: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*CatchUp)(nil),            // 14: keelson.wire.v1.CatchUp
+	(*ServerCertificate)(nil),  // 15: keelson.wire.v1.ServerCertificate
+	(*Drift)(nil),              // 16: keelson.wire.v1.Drift
+	(*Volume)(nil),             // 17: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 18: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 19: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 20: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 21: keelson.wire.v1.Server
+	(*Feed)(nil),               // 22: keelson.wire.v1.Feed
+	(*Hearsay)(nil),            // 23: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 24: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 25: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 26: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 27: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 28: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 29: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 30: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 31: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 32: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	30, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	31, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -2928,46 +3055,48 @@ var file_wire_proto_depIdxs = []int32{
 	7,  // 9: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
 	5,  // 10: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
 	1,  // 11: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	18, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	19, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	20, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	23, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	17, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	16, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	15, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
-	14, // 19: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
-	2,  // 20: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 21: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	7,  // 22: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 23: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	22, // 24: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 25: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	21, // 26: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
-	3,  // 27: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
-	18, // 28: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	19, // 29: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	31, // 30: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 31: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 32: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	10, // 33: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	11, // 34: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	12, // 35: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	24, // 36: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	26, // 37: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	28, // 38: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	13, // 39: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 40: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 41: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 42: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 43: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	25, // 44: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	27, // 45: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	29, // 46: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	39, // [39:47] is the sub-list for method output_type
-	31, // [31:39] is the sub-list for method input_type
-	31, // [31:31] is the sub-list for extension type_name
-	31, // [31:31] is the sub-list for extension extendee
-	0,  // [0:31] is the sub-list for field type_name
+	19, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	20, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	21, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	24, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	18, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	17, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	16, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	15, // 19: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
+	14, // 20: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
+	2,  // 21: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 22: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	7,  // 23: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	7,  // 24: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	23, // 25: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 26: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	22, // 27: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
+	3,  // 28: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
+	19, // 29: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	20, // 30: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	14, // 31: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
+	32, // 32: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 33: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	8,  // 34: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	10, // 35: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	11, // 36: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	12, // 37: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	25, // 38: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	27, // 39: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	29, // 40: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	13, // 41: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	6,  // 42: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	6,  // 43: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	6,  // 44: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	6,  // 45: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	26, // 46: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	28, // 47: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	30, // 48: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	41, // [41:49] is the sub-list for method output_type
+	33, // [33:41] is the sub-list for method input_type
+	33, // [33:33] is the sub-list for extension type_name
+	33, // [33:33] is the sub-list for extension extendee
+	0,  // [0:33] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -2982,7 +3111,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   28,
+			NumMessages:   29,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

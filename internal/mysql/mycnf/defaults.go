@@ -28,7 +28,7 @@ const (
 	//
 	// Only the instance manager uses this value, so it changes neither the ConfigMap nor the pod template. A running pod
 	// keeps the reserve of its own manager.
-	ReservedConnections = 21
+	ReservedConnections = 22
 )
 
 // defaults returns the settings that mysql.config may replace, in the order of my.cnf.
@@ -38,6 +38,8 @@ func defaults(in Input) []option {
 		b.memoryOptions(),
 		size("innodb_redo_log_capacity", redoCapacity(b.limit, in.VolumeSize)),
 		size("innodb_log_buffer_size", b.logBuffer),
+		// With the default of 25, a restarted instance would take over with a mostly empty buffer pool.
+		number("innodb_buffer_pool_dump_pct", 100),
 		number("max_connections", b.connections),
 		number("max_user_connections", maxUserConnections(in.Settings, b.connections)),
 		number("table_open_cache", b.openTables),

@@ -525,6 +525,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: delay
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: maxCatchUpTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
 - name: com.github.keelson-dev.mysql-operator.api.v1.Grant
   map:
     fields:

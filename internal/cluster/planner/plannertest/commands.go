@@ -15,7 +15,7 @@ import (
 // commands returns the commands of a scenario script.
 func commands() map[string]func(*script, []string) error {
 	return map[string]func(*script, []string) error{
-		// cluster n=3 min=2 [fresh] [follow] [preferred] [keep-errant] [delay=5s] [ack=2s] [in-full]
+		// cluster n=3 min=2 [fresh] [follow] [preferred] [keep-errant] [delay=5s] [ack=2s] [catch-up=2s] [in-full]
 		"cluster": (*script).cluster,
 		"change":  (*script).change, // change n=5 min=3
 		"write":   (*script).write,  // write [3|accounts|to c-0]
@@ -59,6 +59,8 @@ func commands() map[string]func(*script, []string) error {
 		"break":        forEachInstance(func(i *Instance) { i.BreakApplier() }),
 		"lag":          (*script).lag,      // lag c-1 30s
 		"recovery":     (*script).recovery, // recovery c-0 5m: extra start time after an unclean stop
+		"load-pool":    (*script).loadPool, // load-pool c-1 20s: time to load the buffer pool after a start
+		"no-estimate":  forEachInstance(func(i *Instance) { i.NoEstimate = true }),
 
 		"cut":      link((*World).Cut),  // cut c-0 operator
 		"slow":     link((*World).Slow), // slow c-0 c-1
@@ -179,6 +181,14 @@ func (s *script) recovery(args []string) error {
 	i, takes, err := s.firstInstance(args)
 	if err == nil {
 		i.Recovery, err = duration(strings.Join(takes, " "))
+	}
+	return err
+}
+
+func (s *script) loadPool(args []string) error {
+	i, takes, err := s.firstInstance(args)
+	if err == nil {
+		i.PoolLoad, err = duration(strings.Join(takes, " "))
 	}
 	return err
 }

@@ -142,7 +142,9 @@ func (s *server) apply() {
 	}
 	s.applying = true
 	upTo := len(d.log)
-	s.later(s.i.Behind+s.w.between(time.Millisecond, 50*time.Millisecond), func() {
+	takes := s.i.Behind + s.w.between(time.Millisecond, 50*time.Millisecond)
+	s.appliesAt, s.appliesUpTo = s.w.now+takes, upTo
+	s.later(takes, func() {
 		s.applying = false
 		if s.isPrimary || d.applierError != "" {
 			return
@@ -153,6 +155,20 @@ func (s *server) apply() {
 			s.i.schedulePass(s.w.soon())
 		}
 	})
+}
+
+// catchUp returns the time until everything received is applied.
+func (s *server) catchUp() (left time.Duration) {
+	if s.isPrimary || !s.waits() {
+		return 0
+	}
+	if s.applying {
+		left = max(0, s.appliesAt-s.w.now)
+	}
+	if !s.applying || s.appliesUpTo < len(s.i.disk.log) {
+		left += s.i.Behind
+	}
+	return left
 }
 
 // stopReceiver closes the connection on the replica's side.

@@ -20,6 +20,10 @@ type Instance struct {
 	FenceWanted    bool
 	// Behind is the lag of its applier.
 	Behind time.Duration
+	// PoolLoad is how long its mysqld loads the buffer pool after a start.
+	PoolLoad time.Duration
+	// NoEstimate is true for a manager of a release that reports no catch-up time.
+	NoEstimate bool
 	// Recovery is the extra start time of mysqld after an unclean stop.
 	Recovery time.Duration
 

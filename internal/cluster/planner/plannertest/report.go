@@ -55,6 +55,9 @@ func (i *Instance) Report() planner.Report {
 	}
 	if s := i.server; s != nil && s.up {
 		r.Server = planner.Of(s.report())
+		if !i.NoEstimate {
+			r.CatchUp = planner.Of(s.catchUp())
+		}
 		r.Ready = m.Role == planner.RoleReplica || s.open
 	}
 	return r
@@ -104,7 +107,7 @@ func (s *server) report() planner.Server {
 		SourceEnabled: s.count > 0, WaitFor: s.count, Open: s.open, OldestWait: s.oldestWait(),
 		ReplicaEnabled: m.Role == planner.RoleReplica && m.Acking, NeedsClone: s.needsClone,
 		ApplierRunning: !s.isPrimary && d.applierError == "" && s.i.recipients == 0, ApplierError: d.applierError,
-		Closed: !s.open && !s.commitWaits(),
+		Closed: !s.open && !s.commitWaits(), LoadingBufferPool: s.w.now-s.since < s.i.PoolLoad,
 	}
 	switch {
 	case s.isPrimary:

@@ -30,6 +30,9 @@ type Scenario struct {
 	RoleChanges []time.Duration
 	// EndAt is when the outside history of a following cluster ends; 0 means never.
 	EndAt time.Duration
+	// PoolLoad is how long each mysqld loads its buffer pool. NoEstimate is how many managers report no catch-up time.
+	PoolLoad   time.Duration
+	NoEstimate int
 }
 
 // Result is how a run ended.
@@ -94,7 +97,24 @@ func Draw(seed uint64) Scenario {
 			s.Faults[f].At = s.Faults[0].At + time.Duration(rng.Int64N(int64(4*time.Second)))
 		}
 	}
+	s.drawBacklogs(rng)
 	return s
+}
+
+// drawBacklogs draws what depends on the catch-up time. With a bound, one replica is also far behind from the start,
+// because otherwise few elections would have a reason to pass over a member.
+func (s *Scenario) drawBacklogs(rng *rand.Rand) {
+	n := s.Spec.Replicas
+	if rng.IntN(4) == 0 {
+		s.NoEstimate = 1 + rng.IntN(n)
+	}
+	if rng.IntN(4) == 0 {
+		s.PoolLoad = time.Duration(rng.IntN(10)) * time.Second
+	}
+	if rng.IntN(3) == 0 {
+		s.Spec.MaxCatchUp = time.Duration(1+rng.IntN(3)) * time.Second
+		s.Faults = append(s.Faults, Fault{Kind: "fall behind", A: rng.IntN(n), For: time.Duration(5+rng.IntN(15)) * time.Second})
+	}
 }
 
 func drawFault(rng *rand.Rand, n int, within time.Duration) Fault {
@@ -142,6 +162,9 @@ func Play(s Scenario, o Options) Result {
 func begin(s Scenario, o Options) *World {
 	w := New(s.Seed, s.Spec.Replicas, s.Spec.MinInSync)
 	w.Spec, w.Bug = s.Spec, o.Bug
+	for n, i := range w.Instances {
+		i.PoolLoad, i.NoEstimate = s.PoolLoad, n < s.NoEstimate
+	}
 	w.startOutside()
 	for range s.Operators {
 		w.Operate()

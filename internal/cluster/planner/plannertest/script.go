@@ -106,6 +106,7 @@ func settings() map[string]func(*start, string) error {
 		"min":         func(c *start, v string) (err error) { c.spec.MinInSync, err = number(v); return err },
 		"delay":       func(c *start, v string) (err error) { c.spec.FailoverDelay, err = duration(v); return err },
 		"ack":         func(c *start, v string) (err error) { c.spec.MaxAckDelay, err = duration(v); return err },
+		"catch-up":    func(c *start, v string) (err error) { c.spec.MaxCatchUp, err = duration(v); return err },
 		"fresh":       is(func(c *start) { c.fresh = true }),
 		"in-full":     is(func(c *start) { c.full = true }),
 		"follow":      is(func(c *start) { c.spec.Follow = true }),

@@ -41,6 +41,9 @@ type server struct {
 	lost       time.Duration // since when it has not been connected
 	needsClone bool
 	applying   bool
+	// The running applier commits the log up to appliesUpTo at appliesAt.
+	appliesAt   time.Duration
+	appliesUpTo int
 }
 
 // slot is the position that one incarnation has acknowledged to this process. It outlives the replica (HA rule A3).

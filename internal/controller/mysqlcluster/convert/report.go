@@ -36,6 +36,9 @@ func Report(s *wire.Snapshot) planner.Report {
 			r.Errant = planner.Of(set)
 		}
 	}
+	if estimate := s.GetCatchUp(); estimate != nil {
+		r.CatchUp = planner.Of(estimate.Time())
+	}
 	if m := s.GetMarker(); m != nil {
 		r.Marker = planner.Of(toMarker(m))
 	}
@@ -176,6 +179,7 @@ func toServer(instance string, s *wire.Server) planner.Known[planner.Server] {
 		NeedsClone:        s.GetNeedsClone(),
 		ConnectedReplicas: toConnectedReplicas(instance, s.GetDumpAccounts()),
 		ReceiverIsNew:     s.GetReceiverIsNew(),
+		LoadingBufferPool: s.GetLoadingBufferPool(),
 		ReceiverDown:      milliseconds(s.GetReceiverDownMilliseconds()),
 		OldestWait:        milliseconds(s.GetOldestWaitMilliseconds()),
 		Closed:            s.GetClosed(),

@@ -17,6 +17,10 @@ type FailoverSpecApplyConfiguration struct {
 	// suits most clusters, because the old primary rejoins automatically as a replica. The delay does not apply if the
 	// primary's pod is deleted.
 	Delay *metav1.Duration `json:"delay,omitempty"`
+	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 1s to
+	// 10m, for example 2s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
+	// the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+	MaxCatchUpTime *metav1.Duration `json:"maxCatchUpTime,omitempty"`
 }
 
 // FailoverSpecApplyConfiguration constructs a declarative configuration of the FailoverSpec type for use with
@@ -30,5 +34,13 @@ func FailoverSpec() *FailoverSpecApplyConfiguration {
 // If called multiple times, the Delay field is set to the value of the last call.
 func (b *FailoverSpecApplyConfiguration) WithDelay(value metav1.Duration) *FailoverSpecApplyConfiguration {
 	b.Delay = &value
+	return b
+}
+
+// WithMaxCatchUpTime sets the MaxCatchUpTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MaxCatchUpTime field is set to the value of the last call.
+func (b *FailoverSpecApplyConfiguration) WithMaxCatchUpTime(value metav1.Duration) *FailoverSpecApplyConfiguration {
+	b.MaxCatchUpTime = &value
 	return b
 }

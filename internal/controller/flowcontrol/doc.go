@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package flowcontrol delivers spec.failover.maxCatchUpTime to the instances, which enforce it, and reports in the
+// condition CatchUpBounded whether it holds.
+package flowcontrol
