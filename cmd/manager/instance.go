@@ -86,7 +86,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		querylog.New(paths),
 		restore.NewService(),
 		sampling, inspecting,
-		routing.New(paths, cfg.Namespace, cfg.Cluster),
+		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
 	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/go-logr/logr"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
@@ -37,6 +38,8 @@ type Config struct {
 	Timeouts Timeouts
 	// MysqldOptions are added to mysqld's command line. Tests use them to keep their servers small.
 	MysqldOptions []string
+	// Routers holds the router's checks, which the routing component records.
+	Routers *drain.Routers
 	// Components run beside the manager's loop.
 	Components component.Set
 	Log        logr.Logger
@@ -77,7 +80,7 @@ const (
 // PodConfig returns the configuration of an instance in its pod.
 func PodConfig(namespace, cluster, instance string) Config {
 	return Config{
-		Namespace: namespace, Cluster: cluster, Instance: instance, Paths: layout.Pod(),
+		Namespace: namespace, Cluster: cluster, Instance: instance, Paths: layout.Pod(), Routers: &drain.Routers{},
 		ManagerAddress: listen(naming.PortManager), ProbesAddress: listen(naming.PortProbes), MetricsAddress: listen(naming.PortMetrics),
 		BindAddress: "*", Port: naming.PortMySQL, AdminPort: naming.PortAdmin,
 		Timeouts: Timeouts{

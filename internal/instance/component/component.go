@@ -53,7 +53,8 @@ type Registration struct {
 	// Collectors are added to the metrics endpoint. A scrape waits for all of them, so each must answer within a second
 	// whatever mysqld does.
 	Collectors []prometheus.Collector
-	// Endpoints are added to the probe port, by path. They are not authenticated, so they must not change anything.
+	// Endpoints are added to the probe port, by path. They are not authenticated, so nothing that protects data may depend
+	// on their requests.
 	Endpoints map[string]http.Handler
 }
 

@@ -71,7 +71,7 @@ func (w *world) rewind(name, discard string) error {
 
 // TestFailover takes one cluster through several primary changes.
 func TestFailover(t *testing.T) {
-	runWithOperator(t, []scenario{
+	runWithOperator(t, append([]scenario{
 		{"the old primary is rewound and rejoins", oldPrimaryIsRewound},
 		{"a former primary that was killed while it started is not rewound", killedWhileItStarted},
 		{"what the winner received is kept", tailThatTheWinnerHas},
@@ -93,7 +93,7 @@ func TestFailover(t *testing.T) {
 		{"a hung member still answers an election", hungMemberAnswers},
 		{"a member whose source vanished answers without being killed", sourceVanished},
 		{"a member with a busy disk answers without being killed", busyDisk},
-	})
+	}, drainScenarios...))
 }
 
 // TestFailoverRecoversAllInstances runs the remaining failover scenarios on its own servers, in parallel with

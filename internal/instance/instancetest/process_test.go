@@ -31,6 +31,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
+	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
@@ -110,6 +111,7 @@ func runManager(file string) error {
 		numbering.New(cfg.Paths),
 		pressure.New(cfg.Paths),
 		querylog.New(cfg.Paths),
+		routing.New(cfg.Paths, s.Namespace, s.Cluster, cfg.Routers),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
 	}
 	if s.Sampling {

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
@@ -266,7 +267,7 @@ func (p *pass) excludeNonMembers(want Primary) {
 			here++
 		}
 	}
-	if want.WaitFor == 0 || want.Drain || p.st.Clients <= here {
+	if want.WaitFor == 0 || want.Drain && !p.Memory.draining.Running() || p.st.Clients <= here {
 		return
 	}
 	excluded, err := p.DB.ExcludeSemiSyncNonMembers(p.ctx, members)
@@ -321,6 +322,10 @@ func listKey(want Primary) string {
 
 func (p *pass) closeFirst(want Primary) error {
 	p.Memory.serves = p.Memory.serves && want.Open
+	if !want.Drain {
+		p.Memory.draining.Stop()
+		p.Memory.draining = nil
+	}
 	if want.Open || want.Drain {
 		return nil
 	}
@@ -336,14 +341,8 @@ func (p *pass) drain(want Primary) error {
 	if want.Open {
 		return nil
 	}
-	if !p.st.SuperReadOnly {
-		err := p.do(p.DB.DrainWrites)
-		if errors.Is(err, mysql.ErrTimeout) {
-			return PendingError{For: "not closed yet: a write is still running"}
-		}
-		if err != nil {
-			return err
-		}
+	if err := p.refuseWrites(); err != nil {
+		return err
 	}
 	known := p.drained(want)
 	if err := p.confirmClosed(); err != nil || !known || !p.st.SourceEnabled {
@@ -355,6 +354,24 @@ func (p *pass) drain(want Primary) error {
 	// Disable the semi-sync source side now, while the replicas are connected, so that it finishes when the first one
 	// disconnects. Later it would take up to a second, the polling interval of mysqld's ACK receiver thread.
 	return p.do(p.setCount(0))
+}
+
+// refuseWrites sets super_read_only once the router's sessions are drained.
+func (p *pass) refuseWrites() error {
+	if p.st.SuperReadOnly {
+		return nil
+	}
+	if p.Memory.draining == nil {
+		p.Memory.draining = drain.Start(p.ctx, p.DB, p.Routers, p.Log)
+	}
+	if p.Memory.draining.Running() {
+		return PendingError{For: "not closed yet: the router's sessions are finishing their transactions"}
+	}
+	err := p.do(p.DB.DrainWrites)
+	if errors.Is(err, mysql.ErrTimeout) {
+		return PendingError{For: "not closed yet: a write is still running"}
+	}
+	return err
 }
 
 // blockUnreplicatedWrites blocks client writes on a closed primary that waits for no replica, before accounts are

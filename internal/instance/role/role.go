@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-logr/logr"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
@@ -90,6 +91,8 @@ type Engine struct {
 	Log      logr.Logger
 	// CannotApply, if not empty, is reported as the applier's error instead of starting it.
 	CannotApply string
+	// Routers are the router pods, whose sessions are drained before the primary closes gracefully.
+	Routers *drain.Routers
 }
 
 func (e *Engine) primarySteps(want Primary) []func(*pass) error {

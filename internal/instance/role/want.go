@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
@@ -27,7 +28,7 @@ type Primary struct {
 	Peers   []Peer // the member list without this instance
 	WaitFor int
 	Open    bool
-	// Drain closes the primary gracefully, letting waiting commits finish.
+	// Drain closes the primary gracefully, letting waiting commits and the router's short transactions finish.
 	Drain bool
 	// Feed is what an open primary applies instead of accepting writes. It is zero unless the cluster follows.
 	Feed mysql.Source
@@ -90,6 +91,8 @@ type Memory struct {
 	sweepAt   time.Time
 	// writesBlocked is true while new sessions are read-only; see unblockWrites.
 	writesBlocked bool
+	// draining is the drain of the router's sessions for the current order to close, or nil. It is kept when it has ended.
+	draining *drain.Drain
 	// closed is true if nothing more can be committed and the status was read after that.
 	closed bool
 	// detached is true if the receiver has stopped and the status was read after that.

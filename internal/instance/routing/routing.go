@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io/fs"
 	"net/http"
+	"net/netip"
 	"os"
 	"path/filepath"
 	"sync"
@@ -17,6 +18,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -30,8 +32,8 @@ const (
 	fileMode     = 0o640
 )
 
-// New returns the component, its gRPC service and its endpoints.
-func New(paths layout.Paths, namespace, cluster string) component.Registration {
+// New returns the component, its gRPC service and its endpoints. It records the checks for writes in routers.
+func New(paths layout.Paths, namespace, cluster string, routers *drain.Routers) component.Registration {
 	s := &service{path: filepath.Join(paths.Run, selectedFile), answer: naming.RoleAnswer(namespace, cluster)}
 	return component.Registration{
 		Name:      "routing",
@@ -40,8 +42,8 @@ func New(paths layout.Paths, namespace, cluster string) component.Registration {
 			Desc: &wire.Routing_ServiceDesc, Impl: s, Callers: map[string][]string{"SetReads": {naming.IdentityOperator}},
 		}},
 		Endpoints: map[string]http.Handler{
-			naming.RoleEndpointPrimary: s.endpoint(forWrites),
-			naming.RoleEndpointReplica: s.endpoint(func(latest *wire.Snapshot) verdict { return forReads(latest, s.selected()) }),
+			naming.RoleEndpointPrimary: s.endpoint(forWrites, routers.Record),
+			naming.RoleEndpointReplica: s.endpoint(func(latest *wire.Snapshot) verdict { return forReads(latest, s.selected()) }, nil),
 		},
 	}
 }
@@ -87,20 +89,24 @@ func (s *service) latest() *wire.Snapshot {
 	return latest
 }
 
-func (s *service) endpoint(decide func(*wire.Snapshot) verdict) http.Handler {
+// endpoint passes each answer to record, unless that is nil.
+func (s *service) endpoint(decide func(*wire.Snapshot) verdict, record func(drain.Answer)) http.Handler {
 	var mu sync.Mutex
 	var served time.Time
-	return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		v, now := decide(s.latest()), time.Now()
 		mu.Lock()
 		if v = withGrace(v, served, now); v == serve {
 			served = now
 		}
 		mu.Unlock()
+		if from, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && record != nil {
+			record(drain.Answer{To: from.Addr(), At: now, Accepts: v == serve})
+		}
 		switch v {
 		case serve:
 			_, _ = w.Write([]byte(s.answer + "\n")) // fails only if the client has disconnected
-		case drain:
+		case keep:
 			http.Error(w, "no new connections", int(v))
 		case down:
 			http.Error(w, "not serving", int(v))

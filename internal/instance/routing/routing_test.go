@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -32,14 +33,14 @@ func TestVerdictFollowsTheSnapshot(t *testing.T) {
 		writes, reads verdict
 	}{
 		"no snapshot":          {nil, down, down},
-		"open primary":         {running(primary, nil), serve, drain},
-		"switchover has begun": {running(primary, func(s *wire.Snapshot) { s.Marker.Drain = true }), drain, drain},
-		"closed primary":       {running(primary, func(s *wire.Snapshot) { s.Ready, s.Server.Open = false, false }), drain, down},
-		"terminating primary":  {running(primary, func(s *wire.Snapshot) { s.StopRequested = true }), serve, drain},
+		"open primary":         {running(primary, nil), serve, keep},
+		"switchover has begun": {running(primary, func(s *wire.Snapshot) { s.Marker.Drain = true }), keep, keep},
+		"closed primary":       {running(primary, func(s *wire.Snapshot) { s.Ready, s.Server.Open = false, false }), keep, down},
+		"terminating primary":  {running(primary, func(s *wire.Snapshot) { s.StopRequested = true }), serve, keep},
 		"frozen primary":       {running(primary, unresponsive), down, down},
-		"deposed, still open":  {running(primary, func(s *wire.Snapshot) { s.Marker.Role = wire.Role_ROLE_FENCED }), down, drain},
+		"deposed, still open":  {running(primary, func(s *wire.Snapshot) { s.Marker.Role = wire.Role_ROLE_FENCED }), down, keep},
 		"replica":              {running(replica, nil), down, serve},
-		"terminating replica":  {running(replica, func(s *wire.Snapshot) { s.StopRequested = true }), down, drain},
+		"terminating replica":  {running(replica, func(s *wire.Snapshot) { s.StopRequested = true }), down, keep},
 		"frozen replica":       {running(replica, unresponsive), down, down},
 	} {
 		if writes, reads := forWrites(c.snapshot), forReads(c.snapshot, true); writes != c.writes || reads != c.reads {
@@ -50,7 +51,7 @@ func TestVerdictFollowsTheSnapshot(t *testing.T) {
 
 func start(t *testing.T, run string, latest *wire.Snapshot) component.Registration {
 	t.Helper()
-	r := New(layout.Paths{Run: run}, "shop", "db")
+	r := New(layout.Paths{Run: run}, "shop", "db", &drain.Routers{})
 	env := component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) { return latest, nil }}
 	if err := r.Component.Run(t.Context(), env); err != nil {
 		t.Fatal(err)
@@ -74,7 +75,7 @@ func TestDeposedPrimaryDrainsBeforeItIsDown(t *testing.T) {
 		r := start(t, run, latest)
 		expect(t, r, naming.RoleEndpointPrimary, serve)
 		latest.Marker.Role = wire.Role_ROLE_REPLICA
-		expect(t, r, naming.RoleEndpointPrimary, drain)
+		expect(t, r, naming.RoleEndpointPrimary, keep)
 		time.Sleep(grace)
 		expect(t, r, naming.RoleEndpointPrimary, down)
 	})
@@ -83,8 +84,8 @@ func TestDeposedPrimaryDrainsBeforeItIsDown(t *testing.T) {
 func TestSelectionForReadsSurvivesAContainerRestart(t *testing.T) {
 	run, latest := t.TempDir(), running(wire.Role_ROLE_REPLICA, nil)
 	r := start(t, run, latest)
-	expect(t, r, naming.RoleEndpointReplica, drain)
-	for _, want := range []verdict{drain, serve, serve, drain} {
+	expect(t, r, naming.RoleEndpointReplica, keep)
+	for _, want := range []verdict{keep, serve, serve, keep} {
 		if _, err := r.Component.(*service).SetReads(t.Context(), &wire.SetReadsRequest{Selected: want == serve}); err != nil {
 			t.Fatal(err)
 		}

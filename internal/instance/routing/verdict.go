@@ -14,12 +14,12 @@ type verdict int
 
 const (
 	serve verdict = http.StatusOK
-	drain verdict = http.StatusNotFound
+	keep  verdict = http.StatusNotFound
 	down  verdict = http.StatusServiceUnavailable
 )
 
-// grace is how long an instance that has stopped serving answers drain instead of down. HAProxy stops new connections
-// after one drain answer, but only after several down answers. It also lets sessions survive one slow ping.
+// grace is how long an instance that has stopped serving answers 404 instead of 503. HAProxy stops new connections
+// after one 404, but only after several 503s. It also lets sessions survive one slow ping.
 const grace = 2 * time.Second
 
 // forWrites keeps the sessions of a closed primary. Closing them would interrupt the commits that a switchover is
@@ -31,7 +31,7 @@ func forWrites(s *wire.Snapshot) verdict {
 	case s.AcceptsWrites():
 		return serve
 	}
-	return drain
+	return keep
 }
 
 // forReads matches the -ro Service: a pod gets connections while it is selected, Ready and not terminating, and keeps
@@ -43,13 +43,13 @@ func forReads(s *wire.Snapshot, selected bool) verdict {
 	case selected && s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA && !s.GetStopRequested():
 		return serve
 	}
-	return drain
+	return keep
 }
 
 // withGrace returns the answer of an endpoint that last answered serve at the given time.
 func withGrace(v verdict, served, now time.Time) verdict {
 	if v == down && now.Sub(served) < grace {
-		return drain
+		return keep
 	}
 	return v
 }

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package drain
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"sync/atomic"
+	"time"
+
+	"github.com/go-logr/logr"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+const (
+	// Timeout bounds a drain. It is half of the smallest switchover.timeout, which the manager does not know; the primary
+	// must close and the target catch up in the other half.
+	Timeout = 500 * time.Millisecond
+	// pollInterval is short, because a busy pool leaves a connection idle for only a few milliseconds.
+	pollInterval = time.Millisecond
+)
+
+var errUntracked = errors.New("performance_schema does not record transactions and statements")
+
+// Drain is one drain. A nil Drain is not running.
+type Drain struct {
+	deadline time.Time
+	ended    atomic.Bool
+
+	// The other fields belong to the drain's goroutine.
+
+	// killed holds the closed sessions, which mysqld may still list.
+	killed map[uint64]bool
+	// fastest is the shortest time that listing the sessions has taken, or zero.
+	fastest time.Duration
+}
+
+// Start starts a drain in the background. Without a router, it ends at once. It uses one connection of db at a time.
+func Start(ctx context.Context, db *mysql.Server, routers *Routers, log logr.Logger) *Drain {
+	began := time.Now()
+	d := &Drain{deadline: began.Add(Timeout), killed: map[uint64]bool{}}
+	if len(routers.current(began)) == 0 {
+		d.Stop()
+		return d
+	}
+	go func() {
+		defer d.Stop()
+		finished, err := d.run(ctx, db, routers)
+		if err != nil {
+			log.Error(err, "Failed to drain the router's sessions")
+			return
+		}
+		log.Info("Drained the router's sessions", "closed", len(d.killed), "finished", finished, "took", time.Since(began).String())
+	}()
+	return d
+}
+
+// Running reports whether the primary should stay open. It is false after Timeout even if a query of the drain hangs.
+func (d *Drain) Running() bool { return d != nil && !d.ended.Load() && time.Now().Before(d.deadline) }
+
+// Stop ends the drain without waiting. It does not cancel a query, which would cost the pool a connection.
+func (d *Drain) Stop() {
+	if d != nil {
+		d.ended.Store(true)
+	}
+}
+
+// run reports whether it ended because nothing was left to wait for.
+func (d *Drain) run(ctx context.Context, db *mysql.Server, routers *Routers) (finished bool, err error) {
+	if tracks, err := db.TracksClients(ctx); err != nil {
+		return false, err
+	} else if !tracks {
+		return false, errUntracked
+	}
+	for ; d.Running(); time.Sleep(pollInterval) {
+		now := time.Now()
+		pods := routers.current(now)
+		if !pods.hold(now) {
+			continue
+		}
+		if finished, err = d.closeIdle(ctx, db, pods); finished || err != nil {
+			break
+		}
+	}
+	return finished, err
+}
+
+func (d *Drain) closeIdle(ctx context.Context, db *mysql.Server, pods routerPods) (finished bool, err error) {
+	asked := time.Now()
+	clients, err := db.Clients(ctx)
+	if err != nil {
+		return false, err
+	}
+	// The time that the query needs at best is no delay; otherwise a server with many sessions would close none.
+	due, took := asked.Add(d.fastest), time.Since(asked)
+	d.fastest = min(took, cmp.Or(d.fastest, took))
+	idle, left := decide(clients, pods)
+	for _, c := range idle {
+		if !d.Running() || !likelyIdle(c, time.Since(due)) {
+			left++
+			continue
+		}
+		if err := db.KillSession(ctx, c.ID); err != nil {
+			return false, err
+		}
+		d.killed[c.ID] = true
+	}
+	return left == 0, nil
+}
