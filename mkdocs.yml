@@ -34,6 +34,7 @@ nav:
   - updates.md
   - upgrades.md
   - maintenance.md
+  - schema-changes.md
   - autopilot.md
   - advice.md
 - Back up:
