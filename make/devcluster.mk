@@ -88,6 +88,13 @@ cluster-load-router: ## Load the router's test image, made from Debian's haproxy
 	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/haproxy.tar' >&2
 	@echo '$(ROUTER_TEST_IMAGE)'
 
+# Prints the image name.
+.PHONY: cluster-load-toolkit
+cluster-load-toolkit: ## Load a test image with Debian's percona-toolkit into the cluster's registry.
+	@$(DEVIMAGES) percona-toolkit --image '$(TOOLKIT_TEST_IMAGE)' --out '$(ROOT)/_output/percona-toolkit.tar' >&2
+	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/percona-toolkit.tar' >&2
+	@echo '$(TOOLKIT_TEST_IMAGE)'
+
 # The archives stay in the cache. Prints the versions.
 .PHONY: cluster-load-mysql
 cluster-load-mysql: ## Load the images of MYSQL_VERSIONS="8.0.32 …" into the cluster's registry; needs micromamba.

@@ -54,7 +54,7 @@ e2e-failover: ## Kill, freeze and disturb servers and clones under load.
 e2e-chaos: ## Inject network, disk and control plane faults under load.
 e2e-outages: ## Drain nodes, and lose nodes, pods and the operator.
 e2e-lifecycle: ## Test rolling updates, online changes, scaling and read replicas.
-e2e-access: ## Test drivers, TLS, users, tenants, the plugin and the tutorial.
+e2e-access: ## Test drivers, TLS, users, tenants, schema changes, the plugin and the tutorial.
 e2e-backup: ## Test backups and restores.
 e2e-snapshots: ## Test VolumeSnapshot backups.
 e2e-platforms: ## Test the restore of a namespace, a full node and a blocked restore.
@@ -96,6 +96,7 @@ e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
 e2e-integrations: export E2E_VELERO = $(TOOL_velero)
 e2e-import e2e-router e2e-platforms e2e-integrations bench-router bench-autopilot: export LOAD_ROUTER = 1
+e2e-access: export LOAD_TOOLKIT = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
 e2e-import e2e-heavy-migrations: export E2E_IMPORT_57_BIN = $(OLDEST_SOURCE_DIR)/environment/bin

@@ -11,6 +11,8 @@ MYSQL_IMAGE ?= docker.io/library/mysql
 HAPROXY_IMAGE ?= docker.io/library/haproxy:3.2
 # The router of the end-to-end tests, made from Debian's haproxy. It exists only in the development cluster's registry.
 ROUTER_TEST_IMAGE ?= docker.io/keelson/haproxy-test:1
+# The image of examples/schema-change.yaml in the tests, made from Debian's percona-toolkit. It exists only there, too.
+TOOLKIT_TEST_IMAGE ?= docker.io/keelson/percona-toolkit-test:1
 # Holds the namespaces of each pod in the development cluster.
 PAUSE_IMAGE ?= docker.io/keelson/pause:1
 # The S3 server of the end-to-end tests (tools/versitygw). It exists only in the development cluster's registry.

@@ -27,7 +27,7 @@ func main() {
 	defer stop()
 	cmd := &cobra.Command{Use: "images", Short: "Build container images without Docker", SilenceUsage: true, SilenceErrors: true}
 	cmd.AddCommand(operatorCommand(), mysqlCommand(), pauseCommand(), s3Command(), haproxyCommand(), pushCommand(), bundleCommand(), catalogCommand(),
-		toolboxCommand(), scanCommand())
+		toolboxCommand(), toolkitCommand(), scanCommand())
 	if err := cmd.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "images:", err)
 		os.Exit(1)

@@ -6,7 +6,6 @@ import (
 	"context"
 	"fmt"
 	"io/fs"
-	"os"
 	"path"
 	"path/filepath"
 	"regexp"
@@ -27,7 +26,7 @@ var libraryPath = regexp.MustCompile(`(/\S+) \(0x`)
 // HAProxy returns the router's test image: the haproxy of this machine's Debian release and its shared libraries. The
 // packages are unpacked in work and not installed, because that would start the service.
 func HAProxy(ctx context.Context, work string) (Files, error) {
-	root, err := unpackHAProxy(ctx, work)
+	root, err := unpackDebian(ctx, work, "--reinstall", "haproxy")
 	if err != nil {
 		return Files{}, err
 	}
@@ -49,26 +48,6 @@ func HAProxy(ctx context.Context, work string) (Files, error) {
 		// The official image has the same stop signal.
 		Config: v1.Config{Env: []string{searchPath}, Entrypoint: []string{"haproxy"}, StopSignal: "SIGUSR1"},
 	}, nil
-}
-
-// unpackHAProxy unpacks haproxy and those of its dependencies that this machine lacks, and returns the directory.
-func unpackHAProxy(ctx context.Context, work string) (string, error) {
-	if err := os.MkdirAll(filepath.Join(work, "partial"), 0o755); err != nil {
-		return "", fmt.Errorf("create download directory: %w", err)
-	}
-	err := command.Run(ctx, "apt-get", "install", "-y", "-qq", "--download-only", "--reinstall", "--no-install-recommends",
-		"-o", "Dir::Cache::archives="+work, "haproxy")
-	if err != nil {
-		return "", fmt.Errorf("download haproxy (if the package lists are outdated, run apt-get update): %w", err)
-	}
-	root := filepath.Join(work, "root")
-	archives, _ := filepath.Glob(filepath.Join(work, "*.deb")) // the pattern is valid
-	for _, archive := range archives {
-		if err := command.Run(ctx, "dpkg", "-x", archive, root); err != nil {
-			return "", fmt.Errorf("unpack haproxy: %w", err)
-		}
-	}
-	return root, nil
 }
 
 // withProgram adds an executable file and its parent directories.

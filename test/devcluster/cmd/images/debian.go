@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 
@@ -12,18 +13,27 @@ import (
 )
 
 func haproxyCommand() *cobra.Command {
+	return debianCommand("haproxy", "Write the router's test image, made from Debian's haproxy, and print its digest", bake.HAProxy)
+}
+
+func toolkitCommand() *cobra.Command {
+	return debianCommand("percona-toolkit", "Write a test image with Debian's percona-toolkit, and print its digest", bake.PerconaToolkit)
+}
+
+// debianCommand returns a command for an image that build makes from Debian's packages in a temporary directory.
+func debianCommand(use, short string, build func(ctx context.Context, work string) (bake.Files, error)) *cobra.Command {
 	var name, out string
 	cmd := &cobra.Command{
-		Use:   "haproxy",
-		Short: "Write the router's test image, made from Debian's haproxy, and print its digest",
+		Use:   use,
+		Short: short,
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			work, err := os.MkdirTemp("", "haproxy-image-")
+			work, err := os.MkdirTemp("", use+"-image-")
 			if err != nil {
 				return fmt.Errorf("create work directory: %w", err)
 			}
 			defer func() { _ = os.RemoveAll(work) }()
-			files, err := bake.HAProxy(cmd.Context(), work)
+			files, err := build(cmd.Context(), work)
 			if err != nil {
 				return err
 			}
