@@ -14,6 +14,8 @@ spec:
   resources:
     requests: {cpu: "2", memory: 8Gi}
     limits: {memory: 8Gi}
+  failover:
+    maxCatchUpTime: 5s             # slows writers if the replicas cannot keep up
   placement:
     requireSeparateNodes: true
     topologySpread:
