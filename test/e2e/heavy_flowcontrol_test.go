@@ -1,0 +1,102 @@
+// SPDX-License-Identifier: Apache-2.0
+
+//go:build e2e
+
+package e2e
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/test/framework"
+)
+
+// Each case begins with slowed replicas and a primary that delays its commits. The guard fails the test on a failover
+// that no case has caused.
+func TestHeavyFlowControl(t *testing.T) {
+	l := createLoaded(t, manifest(t, namespace(t), "heavy"))
+	must(t, env.BoundCatchUp(t.Context(), l.c, catchUpBound))
+	l.underLoad(t, func(load *framework.Load) {
+		for _, step := range []struct {
+			name string
+			run  func(t *testing.T, c *mysqlv1.MySQLCluster, speedUp func())
+		}{
+			{"the delay causes no failover", staysPrimaryWhileDelaying},
+			{"the delay ends without an operator", delayEndsWithoutOperator},
+			{"the delay ends after a replica is killed", delayEndsWithRestartedReplica},
+			{"a switchover leaves no delay", switchoverEndsDelay},
+			{"a failover leaves no delay", l.failoverEndsDelay},
+		} {
+			passed := t.Run(step.name, func(t *testing.T) {
+				c := ready(t, l.c, heavyTimeout)
+				speedUp := slowReplicas(t, c, 100*time.Millisecond)
+				awaitCommitDelay(t, c, c.Status.HA.Primary, someDelay)
+				step.run(t, c, speedUp)
+				speedUp()
+				c = ready(t, c, heavyTimeout)
+				awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+				must(t, load.Flows(guarded(t)))
+			})
+			if !passed {
+				t.FailNow() // the next case would start on an unhealthy cluster
+			}
+		}
+	})
+	for _, i := range read(t, l.c).Status.Instances {
+		awaitCommitDelay(t, l.c, i.Name, noDelay)
+	}
+}
+
+func staysPrimaryWhileDelaying(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+	lasts(t, func() error {
+		if ha := read(t, c).Status.HA; ha.Primary != c.Status.HA.Primary || !ha.Opened {
+			return fmt.Errorf("%s is no longer the open primary: %+v", c.Status.HA.Primary, ha)
+		}
+		return guarded(t).Err()
+	})
+	awaitCommitDelay(t, c, c.Status.HA.Primary, someDelay)
+}
+
+// The operator stays away, because its successor could otherwise end the delay.
+func delayEndsWithoutOperator(t *testing.T, c *mysqlv1.MySQLCluster, speedUp func()) {
+	killOperator(t)
+	operate := withoutOperator(t)
+	speedUp()
+	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+	before := leader(t)
+	operate()
+	eventually(t, 2*time.Minute, func() error { return led(t, before) })
+}
+
+// The killed replica returns at full speed. The other one is still slow, which must not slow the application.
+func delayEndsWithRestartedReplica(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+	killMysqld(t, c.Namespace, aReplica(c))
+	lossNoticed(t, c)
+	eventually(t, heavyTimeout, func() error {
+		if framework.Incarnation(read(t, c), aReplica(c)) == "" {
+			return errors.New(aReplica(c) + " is not in sync")
+		}
+		return nil
+	})
+	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+}
+
+// The request is repeated, because it is refused while the replicas apply the workload's DDL or large transactions.
+func switchoverEndsDelay(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+	eventually(t, 4*time.Minute, func() error { return env.Promote(guarded(t), c, aReplica(c)) })
+	replaced(t, c)
+	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+}
+
+// Only mysqld is killed, so its manager still knows the delay that it had set.
+func (l loaded) failoverEndsDelay(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+	l.guard.allow(isFailover)
+	awaitCatchUpTime(t, c, 0) // if the replicas were far behind, the primary would be restarted instead
+	killMysqld(t, c.Namespace, c.Status.HA.Primary)
+	replaced(t, c)
+	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+	l.guard.allow(nil)
+}
