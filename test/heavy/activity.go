@@ -41,7 +41,7 @@ const periodicPause = 20 * time.Second
 // their table supplies what the others lack to exceed the buffer pool.
 func selectActivities(how options) ([]activity, error) {
 	all := []activity{
-		tpccTransactions(how), indexUpdates(), sorts(), schemaChanges(), cascades(), largeRows(), scans(), largeTransactions(), compareAndSet(),
+		tpccTransactions(how), indexUpdates(how.updatedRows), sorts(), schemaChanges(), cascades(), largeRows(), scans(), largeTransactions(), compareAndSet(),
 	}
 	for _, name := range []string{how.only, how.without} {
 		if name != "" && !slices.ContainsFunc(all, func(a activity) bool { return a.name == name }) {

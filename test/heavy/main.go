@@ -16,6 +16,7 @@ import (
 type options struct {
 	until, only, without string
 	clients, warehouses  int
+	updatedRows          int
 	atMost, think        time.Duration
 }
 
@@ -29,6 +30,7 @@ func main() {
 	flag.StringVar(&how.without, "without", "", "leave this activity out")
 	flag.IntVar(&how.clients, "clients", 8, "number of sessions for TPC-C, or for the activity of -only")
 	flag.IntVar(&how.warehouses, "warehouses", 1, "number of TPC-C warehouses, of about 90 MB each")
+	flag.IntVar(&how.updatedRows, "updated-rows", scoreRows, "number of rows among which the activity update chooses")
 	flag.DurationVar(&how.atMost, "at-most", 90*time.Minute, "stop after this time")
 	flag.DurationVar(&how.think, "think", 0, "least pause of every client after each transaction")
 	flag.Parse()

@@ -19,10 +19,10 @@ func prepareScores() task {
 		INSERT IGNORE INTO scores ` + selectSeries(scoreRows, "n AS id, n AS k, HEX(RANDOM_BYTES(60)), HEX(RANDOM_BYTES(30))"))
 }
 
-// indexUpdates runs the statement of sysbench's oltp_update_index.
-func indexUpdates() activity {
+// indexUpdates runs the statement of sysbench's oltp_update_index on the first rows of the table.
+func indexUpdates(rows int) activity {
 	return activity{name: "update", clients: 1, pause: 50 * time.Millisecond, prepare: prepareScores(), connect: repeating(func() string {
-		return fmt.Sprint("UPDATE scores SET k = k + 1 WHERE id = ", rand.IntN(scoreRows))
+		return fmt.Sprint("UPDATE scores SET k = k + 1 WHERE id = ", rand.IntN(rows))
 	})}
 }
 
