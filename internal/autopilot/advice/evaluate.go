@@ -20,6 +20,7 @@ const (
 	ReasonQuerySlower     = string(mysqlv1.ReasonQuerySlower)
 	ReasonAutoIncrement   = "AutoIncrementNearLimit"
 	ReasonInexact         = "NotReplicatedExactly"
+	ReasonMissingKey      = "MissingPrimaryKey"
 	ReasonIdleTransaction = string(signals.IdleTransaction)
 	ReasonLongQuery       = string(signals.LongQuery)
 	ReasonMissingIndex    = "MissingIndex"
@@ -108,6 +109,7 @@ func (in Input) sources() []source {
 		{ReasonQuerySlower, slowerQueries(in.Reports), answered},
 		{ReasonAutoIncrement, autoIncrements(inspected), some},
 		{ReasonInexact, inexactObjects(inspected), some},
+		{ReasonMissingKey, keylessTables(inspected), some},
 		{ReasonIdleTransaction, offenders(in, signals.IdleTransaction), answered},
 		{ReasonLongQuery, offenders(in, signals.LongQuery), answered},
 		{ReasonMissingIndex, missingIndexes(in.Cluster), true},

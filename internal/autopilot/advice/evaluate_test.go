@@ -165,3 +165,33 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 		t.Errorf("(-want +got):\n%s", diff)
 	}
 }
+
+func TestKeylessTablesAreNamedLargestFirst(t *testing.T) {
+	report := func(instance string, rows ...int64) signals.Report {
+		r := signals.Report{Instance: instance, Schema: &signals.Schema{}}
+		for i, n := range rows {
+			r.Schema.Keyless = append(r.Schema.Keyless, signals.KeylessTable{Schema: "app", Table: "t" + strconv.Itoa(i), Rows: n})
+		}
+		return r
+	}
+	c := cluster()
+	first := evaluate(c, report("db-0", 6000, 7000, 8000, 9000, 100_000, 12), report("db-1", 6100, 6900, 8100, 8900, 99_000), report("db-2"))
+	var got []string
+	for _, r := range first.Recommendations {
+		got = append(got, r.Reason+" "+r.Subject+r.SQL)
+	}
+	want := []string{
+		"MissingPrimaryKey `app`.`t4`", "MissingPrimaryKey `app`.`t3`", "MissingPrimaryKey `app`.`t2`",
+		"MissingPrimaryKey 2 more: `app`.`t0`, `app`.`t1`",
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Fatalf("(-want +got):\n%s", diff)
+	}
+	store(t, c, first)
+	if diff := cmp.Diff(c.Status.Autopilot.Recommendations, evaluate(c, report("db-0", 7000, 6000, 9000, 8000, 200_000)).Recommendations); diff != "" {
+		t.Errorf("other estimates changed the status (-want +got):\n%s", diff)
+	}
+	if left := evaluate(c, report("db-0")).Recommendations; len(left) > 0 {
+		t.Errorf("after the keys were added: %+v", left)
+	}
+}

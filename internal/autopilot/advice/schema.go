@@ -9,6 +9,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals/schema"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 )
 
@@ -82,6 +83,41 @@ func inexactObjects(reports []signals.Report) (found []recommendation) {
 		}
 	}
 	return found
+}
+
+// keylessTables suggests no SQL. Only the user knows which columns are unique, and adding an AUTO_INCREMENT column can
+// number the rows differently on the replicas, which are then re-cloned.
+func keylessTables(reports []signals.Report) (found []recommendation) {
+	const (
+		separate = 3 // other advice must still fit into the status
+		remedy   = "replicas may scan the table for each UPDATE or DELETE. That can make them lag for minutes, and delays a failover. " +
+			"Add a primary key on existing columns; if none are unique, see docs/troubleshooting.md#tables-without-a-primary-key"
+	)
+	var tables []signals.KeylessTable
+	for _, r := range reports {
+		tables = append(tables, r.Schema.Keyless...)
+	}
+	var others []string
+	for i, t := range schema.LargestKeyless(tables) {
+		name := identifier.Quote(t.Schema, t.Table)
+		if i >= separate {
+			others = append(others, name)
+			continue
+		}
+		found = append(found, recommendation{
+			Job: mysqlv1.JobAdvice, Subject: name, Message: "Table " + name + " has no primary key, so " + remedy,
+			Evidence: fmt.Sprintf("It has about %d rows, and no unique key on NOT NULL columns", t.Rows),
+		})
+	}
+	if len(others) == 0 {
+		return found
+	}
+	slices.Sort(others) // a change of their estimated sizes must not cause a status write
+	names := strings.Join(others, ", ")
+	return append(found, recommendation{
+		Job: mysqlv1.JobAdvice, Subject: fmt.Sprintf("%d more: %s", len(others), names),
+		Message: "More tables have no primary key, so " + remedy, Evidence: names,
+	})
 }
 
 func autoIncrements(reports []signals.Report) (found []recommendation) {

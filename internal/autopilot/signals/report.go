@@ -105,6 +105,16 @@ type Schema struct {
 	Escaped [][]string `json:"escaped,omitempty"`
 	// XAFormats has the format IDs of XA transactions, if clients use more than one.
 	XAFormats []string `json:"xaFormats,omitempty"`
+	// Keyless lists the largest tables in which a replica cannot look up a row by a unique key, largest first.
+	Keyless []KeylessTable `json:"keyless,omitempty"`
+}
+
+// KeylessTable is a table without a primary key or a unique key on NOT NULL columns.
+type KeylessTable struct {
+	Schema string `json:"schema,omitzero"`
+	Table  string `json:"table,omitzero"`
+	// Rows is InnoDB's estimate.
+	Rows int64 `json:"rows,omitzero"`
 }
 
 // Index names an index.

@@ -21,9 +21,10 @@ import (
 )
 
 const (
-	// inspectWindows is the time between inspections.
+	// inspectWindows is the time between full inspections. Tables without a key are looked for in every window, because
+	// one that was just created or loaded can already make the replicas lag.
 	inspectWindows = 12
-	// pauseFactor extends that time to a multiple of the last inspection's duration, so that inspecting takes at most
+	// pauseFactor extends these times to a multiple of the last inspection's duration, so that inspecting takes at most
 	// 0.5% of one core however many tables there are.
 	pauseFactor    = 200
 	inspectTimeout = 2 * time.Minute
@@ -40,6 +41,9 @@ type inspector struct {
 	startID string
 	usage   schema.Usage
 	errors  failures
+	// found is the last result, and full the start of the last full inspection that succeeded.
+	found *signals.Schema
+	full  time.Time
 }
 
 // Run implements component.Component.
@@ -50,40 +54,57 @@ func (in *inspector) Run(ctx context.Context, env component.Env) error {
 	}
 	db.SetMaxIdleConns(0)
 	// The first inspection waits for a window, so that it does not compete with a server that has just started.
-	last, windows, pause := time.Now(), 1, time.Duration(0)
+	last, pause := time.Now(), time.Duration(0)
 	for {
 		if !backoff.Sleep(ctx, signals.MinWindow) {
 			return nil
 		}
 		settings := in.store.settings(time.Now())
 		snapshot, _ := env.Latest()
-		if settings.Off || !isRunning(snapshot) || time.Since(last) < max(time.Duration(windows)*settings.Window, pause) {
+		if settings.Off || !isRunning(snapshot) || time.Since(last) < max(settings.Window, pause) {
 			continue
 		}
 		if id := snapshot.GetServer().GetStartId(); id != in.startID {
 			in.startID, in.usage = id, readUsage(in.file)
 		}
 		started := time.Now()
-		found, err := in.inspect(ctx, db, started)
-		last, windows, pause = time.Now(), inspectWindows, pauseFactor*time.Since(started)
-		if err == nil {
-			in.store.update(func(h *history) { h.schema = found })
-			err = writeUsage(in.file, in.usage)
-		}
+		err := in.refresh(ctx, db, started, settings.Window)
+		last, pause = time.Now(), pauseFactor*time.Since(started)
 		if ctx.Err() == nil {
 			in.errors.log(env.Log, err, "Failed to inspect the schema for the autopilot's advice")
 		}
 	}
 }
 
-func (in *inspector) inspect(ctx context.Context, db *sql.DB, now time.Time) (*signals.Schema, error) {
+// refresh runs the inspection that is due, and publishes its findings.
+func (in *inspector) refresh(ctx context.Context, db *sql.DB, now time.Time, window time.Duration) error {
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
 	conn, err := connect(ctx, db, inspectTimeout)
 	if err != nil {
-		return nil, err
+		return err
 	}
 	defer func() { _ = conn.Close() }() // only returns the connection to the pool
+	base, full := in.found, now.Sub(in.full) >= inspectWindows*window
+	if full {
+		if base, err = in.inspect(ctx, conn, now); err != nil {
+			return err
+		}
+	}
+	found := *base // the service may be encoding the published one
+	if found.Keyless, err = readKeyless(ctx, conn); err != nil {
+		return err
+	}
+	in.found = &found
+	in.store.update(func(h *history) { h.schema = &found })
+	if !full {
+		return nil
+	}
+	in.full = now
+	return writeUsage(in.file, in.usage)
+}
+
+func (in *inspector) inspect(ctx context.Context, conn *sql.Conn, now time.Time) (*signals.Schema, error) {
 	needed, complete, err := readNeeded(ctx, conn)
 	if err != nil {
 		return nil, fmt.Errorf("read the use of indexes: %w", err)

@@ -70,6 +70,7 @@ func TestWithMysqld(t *testing.T) {
 	t.Run("missing indexes", f.onlyMissingIndexesCount)
 	t.Run("dropped index", f.droppedIndexIsDetected)
 	t.Run("schema", f.schemaIsInspected)
+	t.Run("keyless tables", f.keylessTablesAreNamedWithinAWindow)
 }
 
 // client is one session of an application.
@@ -327,7 +328,10 @@ func (f fixture) schemaIsInspected(t *testing.T) {
 	}
 	check := func(at time.Time) {
 		t.Helper()
-		got, err := in.inspect(t.Context(), f.manager, at)
+		conn, err := connect(t.Context(), f.manager, time.Minute)
+		must(t, err)
+		defer func() { _ = conn.Close() }()
+		got, err := in.inspect(t.Context(), conn, at)
 		must(t, err)
 		got.Unused = slices.DeleteFunc(got.Unused, func(x signals.Index) bool { return x.Schema == "shop" })
 		if diff := cmp.Diff(fmt.Sprintf("%+v", want), fmt.Sprintf("%+v", got)); diff != "" {

@@ -23,7 +23,7 @@ func connect(ctx context.Context, db *sql.DB, limit time.Duration) (*sql.Conn, e
 	}
 	_, err = conn.ExecContext(ctx, `SET SESSION max_execution_time = ?, lock_wait_timeout = 2, time_zone = 'SYSTEM',
 		information_schema_stats_expiry = 0, sql_big_selects = 1, sql_select_limit = 18446744073709551615,
-		long_query_time = 3600`, limit.Milliseconds())
+		long_query_time = 3600 /*!80030 , show_gipk_in_create_table_and_information_schema = 1 */`, limit.Milliseconds())
 	if err != nil {
 		_ = conn.Close() // the first error says more
 		return nil, fmt.Errorf("set up the session: %w", err)
