@@ -161,6 +161,18 @@ func (s session) until(ctx context.Context, timeout time.Duration, poll func(con
 	})
 }
 
+// pause waits for d. It returns false if the user interrupts it.
+func (s session) pause(ctx context.Context, d time.Duration) bool {
+	timer := s.Clock.NewTimer(d)
+	defer timer.Stop()
+	select {
+	case <-timer.C():
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
 func (s session) print(text string) { _, _ = fmt.Fprintln(s.Streams.Out, text) }
 
 // progress writes a progress message to stderr.

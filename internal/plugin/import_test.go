@@ -242,10 +242,10 @@ func TestInterruptedCutoverIsWithdrawn(t *testing.T) {
 }
 
 func TestOtherCommandsShowTheImport(t *testing.T) {
-	mustContain(t, renderWhy(importing(), nil, now), "is read-only while it follows another server")
+	mustContain(t, renderWhy(importing(), liveCounts{}, nil, now), "is read-only while it follows another server")
 	mustContain(t, carriedOut(importing()).text, "is read-only while it follows another server")
 	mustContain(t, consequence(importing(), "orders-0"), "may fall behind")
-	mustContain(t, renderWhy(importing(atStep(mysqlv1.ImportDone, mysqlv1.ReasonSourceWritten)), nil, now), "$ kubectl mysql import")
+	mustContain(t, renderWhy(importing(atStep(mysqlv1.ImportDone, mysqlv1.ReasonSourceWritten)), liveCounts{}, nil, now), "$ kubectl mysql import")
 }
 
 func TestRestoredClusterImportsNothing(t *testing.T) {

@@ -137,7 +137,7 @@ func TestStatusAndWhyOutput(t *testing.T) {
 	}
 	wanted := map[string]bool{}
 	for name, c := range clusters {
-		for command, text := range map[string]string{"status": renderStatus(c, liveCounts{}), "why": renderWhy(c, events, now)} {
+		for command, text := range map[string]string{"status": renderStatus(c, liveCounts{}), "why": renderWhy(c, liveCounts{}, events, now)} {
 			file := filepath.Join("testdata", name+"."+command+".golden.txt")
 			wanted[file] = true
 			golden.Compare(t, file, []byte(text+"\n"))
@@ -151,7 +151,7 @@ func TestWhyShowsDegradedOnlyReasons(t *testing.T) {
 	for _, reason := range []string{"VolumeClaimDeleted", "InstanceHangs", "ReplicationBroken", "VolumeAlmostFull", "DiskSlow", "OutOfMemory"} {
 		c := healthy()
 		set(c, mysqlv1.ConditionDegraded, metav1.ConditionTrue, reason, "something is with orders-1")
-		if text := renderWhy(c, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "No action is needed") {
+		if text := renderWhy(c, liveCounts{}, nil, now); !strings.Contains(text, "something is with orders-1") || strings.Contains(text, "No action is needed") {
 			t.Errorf("%s: why says:\n%s", reason, text)
 		}
 	}
@@ -193,14 +193,14 @@ func TestAReasonOfTwoMeaningsIsExplainedByItsCondition(t *testing.T) {
 
 func TestWhyDoesNotSuggestDataLossForASeriesMismatch(t *testing.T) {
 	const suggestion = "$ kubectl mysql promote -n shop orders INSTANCE --accept-data-loss"
-	mustContain(t, renderWhy(lost(), nil, now), suggestion)
+	mustContain(t, renderWhy(lost(), liveCounts{}, nil, now), suggestion)
 	byInstance, byCondition, invalid, failed := lost(), lost(), lost(), lost()
 	byInstance.Status.Instances[0].Reasons = []string{"SeriesRefused"}
 	set(byCondition, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "SeriesRefused", "any text")
 	set(invalid, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "InvalidSpec", "any text")
 	set(failed, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "ApplyFailed", "any text")
 	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition, invalid, failed} {
-		if text := renderWhy(c, nil, now); strings.Contains(text, suggestion) {
+		if text := renderWhy(c, liveCounts{}, nil, now); strings.Contains(text, suggestion) {
 			t.Errorf("why suggests accepting data loss:\n%s", text)
 		}
 	}

@@ -93,7 +93,7 @@ func TestRestartWithoutTimeoutLeavesTheRequest(t *testing.T) {
 	if err := errors.Join(r.err, r.api.Get(t.Context(), client.ObjectKeyFromObject(healthy()), c)); err != nil {
 		t.Fatal(err)
 	}
-	mustContain(t, renderWhy(c, nil, now), "Pending request: restart orders-2.")
+	mustContain(t, renderWhy(c, liveCounts{}, nil, now), "Pending request: restart orders-2.")
 }
 
 func restartOfOrders1(at time.Time) string {
@@ -103,7 +103,7 @@ func restartOfOrders1(at time.Time) string {
 func TestRestartIgnoresAnExpiredRequest(t *testing.T) {
 	c := healthy()
 	c.Annotations = map[string]string{naming.AnnotationRestart: restartOfOrders1(now.Add(-time.Hour))}
-	if text := renderWhy(c, nil, now); strings.Contains(text, "Pending request") {
+	if text := renderWhy(c, liveCounts{}, nil, now); strings.Contains(text, "Pending request") {
 		t.Errorf("why shows an expired request:\n%s", text)
 	}
 	if r := run(t, interceptor.Funcs{}, pods(c), "", "restart", "orders", "orders-2", "--timeout=0"); r.err != nil {

@@ -60,9 +60,9 @@ func TestStandbyIsNamedByOtherCommands(t *testing.T) {
 	c := standbySite()
 	mustContain(t, renderStatus(c, liveCounts{}), "west, Standby, paired with east, lag 62s")
 	mustContain(t, renderStatus(c, liveCounts{}), "is read-only because this site is a standby")
-	mustContain(t, renderWhy(c, nil, now), "read-only standby")
+	mustContain(t, renderWhy(c, liveCounts{}, nil, now), "read-only standby")
 	set(c, mysqlv1.ConditionSitesReady, metav1.ConditionFalse, "SiteLinkLost", "site east does not report")
-	mustContain(t, renderWhy(c, nil, now), "$ kubectl mysql sites -n shop orders")
+	mustContain(t, renderWhy(c, liveCounts{}, nil, now), "$ kubectl mysql sites -n shop orders")
 	for _, replica := range []bool{false, true} {
 		target, err := shellOptions{replica: replica}.target(c, nil)
 		wantSame(t, err, nil)

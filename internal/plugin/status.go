@@ -26,10 +26,9 @@ attention.
 
 The GTIDS column compares an instance's executed transactions with the primary's: "=" means equal, "-42" means 42 are
 missing, and "+3" means 3 that the primary does not have. UNAPPLIED counts the transactions that a replica has received
-but not applied; it must apply them before it can become the primary.
+but not applied; it must apply them before it can become the primary. CATCH-UP is the estimated time for that.
 
-If a replica lags too much to serve reads, the command samples it for five seconds and estimates when it will catch up.
-This and current counts require the get permission on pods/proxy. With pods/exec, the command also shows
+These current values require the get permission on pods/proxy. With pods/exec, the command also shows
 exhausted connections and lock pile-ups.`,
 		Example:           "  kubectl mysql status my-cluster -n shop",
 		Args:              cobra.ExactArgs(1),
@@ -39,16 +38,14 @@ exhausted connections and lock pile-ups.`,
 			if problems := s.clientProblems(ctx, cluster); len(problems) > 0 {
 				s.print("\n" + paragraphs(problems...))
 			}
-			if text := s.forecasts(ctx, cluster); text != "" {
-				s.print("\n" + text)
-			}
 			return nil
 		}),
 	}
 }
 
 func renderStatus(c *mysqlv1.MySQLCluster, live liveCounts) string {
-	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c, live), live.notice(c), readReplicasTable(c, live), conditionsTable(c))
+	return paragraphs(unobservedNotice(c), summary(c), instancesTable(c, live), live.notice(c), readReplicasTable(c, live),
+		live.lagNotice(c), conditionsTable(c))
 }
 
 func summary(c *mysqlv1.MySQLCluster) string {
@@ -123,11 +120,11 @@ func instancesTable(c *mysqlv1.MySQLCluster, live liveCounts) string {
 		return ""
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	rows := [][]string{{"INSTANCE", "ROLE", "IN SYNC", "READY", "STATE", "GTIDS", "UNAPPLIED", "NODE", "WHY"}}
+	rows := [][]string{{"INSTANCE", "ROLE", "IN SYNC", "READY", "STATE", "GTIDS", "UNAPPLIED", "CATCH-UP", "NODE", "WHY"}}
 	for _, i := range c.Status.Instances {
 		rows = append(rows, []string{
 			i.Name, i.Role, yesNo[i.InSync], yesNo[i.Ready], i.State,
-			live.gtidsCell(i, haStatus(c).Primary), live.unappliedCell(i.Name), i.Node, i.Why,
+			live.gtidsCell(i, haStatus(c).Primary), live.unappliedCell(i.Name), live.catchUpCell(i.Name), i.Node, terminalText(i.Why),
 		})
 	}
 	return columns(rows)

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -14,13 +15,21 @@ import (
 
 const (
 	executedMetric = "mysql_instance_gtid_executed_transactions"
-	// unappliedMetric is missing in the instance managers of releases before 0.5.0.
-	unappliedMetric = "mysql_instance_gtid_unapplied_transactions"
+	lagMetric      = "mysql_instance_replication_lag_seconds"
+
+	// The instance managers of releases before 0.5.0 lack these metrics.
+	unappliedMetric   = "mysql_instance_gtid_unapplied_transactions"
+	catchUpMetric     = "mysql_instance_catch_up_seconds"
+	commitDelayMetric = "mysql_instance_commit_delay_seconds"
 )
 
-// liveCounts holds the current numbers of transactions by instance, as far as they could be read. They come from the
-// instances, because keeping them current in the cluster's status would take an API write every second.
-type liveCounts struct{ executed, unapplied map[string]int64 }
+// liveCounts holds the current measurements by instance, as far as they could be read. They come from the instances,
+// because keeping them current in the cluster's status would take an API write every second.
+type liveCounts struct {
+	executed, unapplied map[string]int64
+	// catchUp is the time that a replica needs to apply what it has received.
+	lag, catchUp, commitDelay map[string]time.Duration
+}
 
 // readCounts asks all instances at once, so that their numbers are comparable.
 func (s session) readCounts(ctx context.Context, c *mysqlv1.MySQLCluster) liveCounts {
@@ -37,16 +46,24 @@ func (s session) readCounts(ctx context.Context, c *mysqlv1.MySQLCluster) liveCo
 		reading.Go(func() { texts[n] = s.metrics(ctx, c.Namespace, name) })
 	}
 	reading.Wait()
-	collect := func(metric string) map[string]int64 {
-		values := map[string]int64{}
-		for n, name := range names {
-			if value, known := parseMetric(texts[n], metric); known {
-				values[name] = int64(value)
-			}
-		}
-		return values
+	return liveCounts{
+		executed:    collectMetric(names, texts, executedMetric, int64(1)),
+		unapplied:   collectMetric(names, texts, unappliedMetric, int64(1)),
+		lag:         collectMetric(names, texts, lagMetric, time.Second),
+		catchUp:     collectMetric(names, texts, catchUpMetric, time.Second),
+		commitDelay: collectMetric(names, texts, commitDelayMetric, time.Second),
 	}
-	return liveCounts{executed: collect(executedMetric), unapplied: collect(unappliedMetric)}
+}
+
+// collectMetric returns a metric of the instances that have it. texts holds the metrics of each of the names.
+func collectMetric[T ~int64](names []string, texts [][]byte, metric string, unit T) map[string]T {
+	values := map[string]T{}
+	for n, name := range names {
+		if value, known := parseMetric(texts[n], metric); known {
+			values[name] = T(value * float64(unit))
+		}
+	}
+	return values
 }
 
 // unappliedCell returns the UNAPPLIED column of an instance, which is empty if that is unknown.

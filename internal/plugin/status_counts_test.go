@@ -19,6 +19,18 @@ func noMetrics(context.Context, genericclioptions.RESTClientGetter, types.Namesp
 	return nil, errors.New("forbidden")
 }
 
+// countsFrom reads the given metrics by pod. Those of other pods are forbidden.
+func countsFrom(t *testing.T, c *mysqlv1.MySQLCluster, metrics map[string]string) liveCounts {
+	t.Helper()
+	s := session{Tool: Tool{ReadMetrics: func(_ context.Context, _ genericclioptions.RESTClientGetter, pod types.NamespacedName) ([]byte, error) {
+		if text, found := metrics[pod.Name]; found {
+			return []byte(text), nil
+		}
+		return nil, errors.New("forbidden")
+	}}}
+	return s.readCounts(t.Context(), c)
+}
+
 // The stored status says "=" for orders-1 and "-2" for orders-2.
 func TestStatusShowsUnappliedTransactions(t *testing.T) {
 	older := func(executed int) string { return fmt.Sprintln(executedMetric, executed) }
@@ -31,22 +43,16 @@ func TestStatusShowsUnappliedTransactions(t *testing.T) {
 	}{
 		"under load": {
 			map[string]string{"orders-0": current(9000, 0), "orders-1": current(2950, 6042), "orders-2": current(9001, 0), "reader": current(1, 77)},
-			[]string{"9000 0 node1", "-6050 6042 node2", "= 0 node3", "reader yes Serving 77"},
+			[]string{"9000 0 - node1", "-6050 6042 - node2", "= 0 - node3", "reader yes Serving 77"},
 		},
-		"with older managers": {map[string]string{"orders-0": older(9000), "orders-1": older(2950)}, []string{"-6050 - node2"}},
-		"without the primary": {map[string]string{"orders-1": current(2950, 6042)}, []string{"-6042 6042 node2", "-2 - node3"}},
+		"with older managers": {map[string]string{"orders-0": older(9000), "orders-1": older(2950)}, []string{"-6050 - - node2"}},
+		"without the primary": {map[string]string{"orders-1": current(2950, 6042)}, []string{"-6042 6042 - node2", "-2 - - node3"}},
 		"without permission":  {nil, []string{"GTIDS may be outdated: the metrics of orders-0, orders-1, orders-2", "pods/proxy"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := healthy()
 			c.Status.ReadReplicas = []mysqlv1.ReadReplicaStatus{{Name: "reader", Serving: true, State: mysqlv1.ReadReplicaServing}}
-			s := session{Tool: Tool{ReadMetrics: func(_ context.Context, _ genericclioptions.RESTClientGetter, pod types.NamespacedName) ([]byte, error) {
-				if text, found := test.metrics[pod.Name]; found {
-					return []byte(text), nil
-				}
-				return nil, errors.New("forbidden")
-			}}}
-			got := strings.Join(strings.Fields(renderStatus(c, s.readCounts(t.Context(), c))), " ")
+			got := strings.Join(strings.Fields(renderStatus(c, countsFrom(t, c, test.metrics))), " ")
 			for _, want := range test.want {
 				mustContain(t, got, want)
 			}

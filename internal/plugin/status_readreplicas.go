@@ -9,9 +9,9 @@ func readReplicasTable(c *mysqlv1.MySQLCluster, live liveCounts) string {
 		return ""
 	}
 	yesNo := map[bool]string{true: "yes", false: "no"}
-	rows := [][]string{{"READ REPLICA", "SERVING", "STATE", "UNAPPLIED", "WHY"}}
+	rows := [][]string{{"READ REPLICA", "SERVING", "STATE", "UNAPPLIED", "CATCH-UP", "WHY"}}
 	for _, r := range c.Status.ReadReplicas {
-		rows = append(rows, []string{r.Name, yesNo[r.Serving], string(r.State), live.unappliedCell(r.Name), r.Message})
+		rows = append(rows, []string{r.Name, yesNo[r.Serving], string(r.State), live.unappliedCell(r.Name), live.catchUpCell(r.Name), r.Message})
 	}
 	return columns(rows)
 }

@@ -37,6 +37,7 @@ func whyCommand(open opener) *cobra.Command {
 		Long: `Explain what the operator is doing, what it is waiting for, and what you can do.
 
 The output is based on the cluster's conditions, the step in progress, and the latest decisions and events.
+For a lagging replica, it names the table or statement that the replica is applying.
 It also counts the logins that the instances have refused, such as those without TLS, and names the clients that
 use up the connections or block others with a lock.`,
 		Example:           "  kubectl mysql why my-cluster",
@@ -47,7 +48,8 @@ use up the connections or block others with a lock.`,
 			if err != nil {
 				s.progress("Events cannot be shown: " + err.Error())
 			}
-			s.print(paragraphs(s.staleNotice(ctx, cluster), renderWhy(cluster, events, s.Clock.Now(), s.clientProblems(ctx, cluster)...)))
+			text := renderWhy(cluster, s.readCounts(ctx, cluster), events, s.Clock.Now(), s.clientProblems(ctx, cluster)...)
+			s.print(paragraphs(s.staleNotice(ctx, cluster), text))
 			if logins := s.refusedLogins(ctx, cluster); logins != "" {
 				s.print("\n" + logins)
 			}
@@ -78,12 +80,13 @@ func eventTime(e corev1.Event) time.Time {
 	return cmp.Or(e.EventTime.Time, e.CreationTimestamp.Time)
 }
 
-func renderWhy(c *mysqlv1.MySQLCluster, events []corev1.Event, now time.Time, problems ...string) string {
+func renderWhy(c *mysqlv1.MySQLCluster, live liveCounts, events []corev1.Event, now time.Time, problems ...string) string {
 	parts := []string{unobservedNotice(c), headline(c, problems), paragraphs(problems...), strings.Join(pendingChanges(c, now), "\n")}
 	for _, one := range abnormalConditions(c) {
 		parts = append(parts, explain(c, one, now))
 	}
-	return paragraphs(append(parts, reasonsOfInstances(c), decisions(c, now), evidence(c, now), latest(events, now))...)
+	parts = append(parts, reasonsOfInstances(c), live.lagNotice(c), live.lagRemedies(c))
+	return paragraphs(append(parts, decisions(c, now), evidence(c, now), latest(events, now))...)
 }
 
 func headline(c *mysqlv1.MySQLCluster, problems []string) string {
@@ -91,14 +94,17 @@ func headline(c *mysqlv1.MySQLCluster, problems []string) string {
 	switch {
 	case ready.Message == "":
 		return ""
-	case len(abnormalConditions(c)) == 0 && len(problems) > 0:
+	case len(abnormalConditions(c)) > 0:
+		return fmt.Sprintf("%s is %s; %s.", c.Name, c.Status.Phase, primaryNow(c))
+	case len(problems) > 0:
 		return fmt.Sprintf("%s is %s, but its client sessions need attention.", c.Name, c.Status.Phase)
-	case len(abnormalConditions(c)) == 0 && isStandby(c):
+	case reasonsOfInstances(c) != "":
+		// Lag changes no condition, even if it leaves the -ro Service without endpoints.
+		return fmt.Sprintf("%s is %s, but not all of its instances are healthy.", c.Name, c.Status.Phase)
+	case isStandby(c):
 		return fmt.Sprintf("%s is %s as a read-only standby: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
-	case len(abnormalConditions(c)) == 0:
-		return fmt.Sprintf("%s is %s: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 	}
-	return fmt.Sprintf("%s is %s; %s.", c.Name, c.Status.Phase, primaryNow(c))
+	return fmt.Sprintf("%s is %s: %s. No action is needed.", c.Name, c.Status.Phase, ready.Message)
 }
 
 func primaryNow(c *mysqlv1.MySQLCluster) string {
@@ -220,10 +226,18 @@ func meaning(t mysqlv1.ConditionType, reason string) string {
 func reasonsOfInstances(c *mysqlv1.MySQLCluster) string {
 	var rows [][]string
 	reported := abnormalConditions(c)
+	add := func(name, why string) {
+		shown := slices.ContainsFunc(reported, func(one metav1.Condition) bool { return strings.Contains(one.Message, why) })
+		if why != "" && !shown {
+			rows = append(rows, []string{"  " + name, terminalText(why)})
+		}
+	}
 	for _, i := range c.Status.Instances {
-		shown := slices.ContainsFunc(reported, func(one metav1.Condition) bool { return strings.Contains(one.Message, i.Why) })
-		if i.Why != "" && !shown {
-			rows = append(rows, []string{"  " + i.Name, i.Why})
+		add(i.Name, i.Why)
+	}
+	for _, r := range c.Status.ReadReplicas {
+		if r.State == mysqlv1.ReadReplicaCatchingUp {
+			add(r.Name, r.Message)
 		}
 	}
 	if len(rows) == 0 {
