@@ -36,6 +36,7 @@ func rules(t *testing.T) []rule {
 	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}}
 	cluster.Spec.Storage.MaxSize = new(resource.MustParse("1000"))
 	cluster.Spec.Replication.MaxLag = &metav1.Duration{Duration: 2 * time.Minute}
+	cluster.Spec.Failover.MaxCatchUpTime = &metav1.Duration{Duration: 5 * time.Second}
 	ofCluster, err := json.Marshal(resources.PrometheusRule(resources.Input{Cluster: cluster}).Object)
 	must(t, err)
 	var all []rule

@@ -48,6 +48,9 @@ func monitored(cluster *mysqlv1.MySQLCluster) monitoring.Cluster {
 	if lag := cluster.Spec.Replication.MaxLag; lag != nil {
 		out.MaxLag = lag.Duration
 	}
+	if bound := cluster.Spec.Failover.MaxCatchUpTime; bound != nil {
+		out.MaxCatchUpTime = bound.Duration
+	}
 	if size := cluster.Spec.Storage.MaxSize; size != nil {
 		out.MaxVolumeBytes = size.Value()
 	}

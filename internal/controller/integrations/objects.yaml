@@ -316,7 +316,7 @@ data:
           "id": 11,
           "type": "timeseries",
           "title": "Replication lag",
-          "description": "How far each replica is behind, and its estimated time to catch up at the rate of the last five minutes.",
+          "description": "How far each replica is behind, and when its lag will be gone if it keeps falling as in the last five minutes.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -342,15 +342,15 @@ data:
             {
               "refId": "B",
               "expr": "max by (pod) (0 * (mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"} \u003c 1) or mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"} / -deriv(mysql_instance_replication_lag_seconds{job=\"${namespace}/${cluster}\"}[5m]) \u003e 0 \u003c 86400)",
-              "legendFormat": "{{pod}} catches up in"
+              "legendFormat": "{{pod}} has no lag in"
             }
           ]
         },
         {
           "id": 12,
           "type": "timeseries",
-          "title": "Epoch",
-          "description": "Increases each time the primary may change.",
+          "title": "Unapplied transactions",
+          "description": "Transactions that a replica has received but not applied.",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -370,13 +370,100 @@ data:
           "targets": [
             {
               "refId": "A",
+              "expr": "max by (pod) (mysql_instance_gtid_unapplied_transactions{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 13,
+          "type": "timeseries",
+          "title": "Catch-up time",
+          "description": "The time that a replica needs to apply what it has received. A failover waits for it.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 26,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_catch_up_seconds{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 14,
+          "type": "timeseries",
+          "title": "Commit delay",
+          "description": "What the primary adds to commits to hold spec.failover.maxCatchUpTime.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 26,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod) (mysql_instance_commit_delay_seconds{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 15,
+          "type": "timeseries",
+          "title": "Epoch",
+          "description": "Increases each time the primary may change.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 34,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
               "expr": "max(mysql_instance_epoch{job=\"${namespace}/${cluster}\"})",
               "legendFormat": "epoch"
             }
           ]
         },
         {
-          "id": 13,
+          "id": 16,
           "type": "timeseries",
           "title": "Unexpected mysqld exits",
           "description": "Includes containers that were killed, for example because they ran out of memory.",
@@ -386,7 +473,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 26,
+            "y": 34,
             "w": 8,
             "h": 8
           },
@@ -405,7 +492,7 @@ data:
           ]
         },
         {
-          "id": 14,
+          "id": 17,
           "type": "stat",
           "title": "Changes in the last 24 hours",
           "description": "The audit records show who requested them.",
@@ -415,7 +502,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 26,
+            "y": 34,
             "w": 8,
             "h": 8
           },
@@ -452,7 +539,7 @@ data:
           ]
         },
         {
-          "id": 15,
+          "id": 18,
           "type": "timeseries",
           "title": "Connections",
           "datasource": {
@@ -461,7 +548,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 34,
+            "y": 42,
             "w": 8,
             "h": 8
           },
@@ -485,7 +572,7 @@ data:
           ]
         },
         {
-          "id": 16,
+          "id": 19,
           "type": "timeseries",
           "title": "Buffer pool misses per second",
           "description": "Pages read from disk. A sustained rate means that the working set does not fit in memory.",
@@ -495,7 +582,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 34,
+            "y": 42,
             "w": 8,
             "h": 8
           },
@@ -514,7 +601,7 @@ data:
           ]
         },
         {
-          "id": 17,
+          "id": 20,
           "type": "timeseries",
           "title": "Row lock waits per second",
           "description": "kubectl mysql top shows the current ones.",
@@ -524,7 +611,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 34,
+            "y": 42,
             "w": 8,
             "h": 8
           },
@@ -543,7 +630,7 @@ data:
           ]
         },
         {
-          "id": 18,
+          "id": 21,
           "type": "timeseries",
           "title": "Free space of the volumes",
           "datasource": {
@@ -552,7 +639,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 42,
+            "y": 50,
             "w": 8,
             "h": 8
           },
@@ -571,7 +658,7 @@ data:
           ]
         },
         {
-          "id": 19,
+          "id": 22,
           "type": "timeseries",
           "title": "Size of the binlogs",
           "datasource": {
@@ -580,7 +667,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 42,
+            "y": 50,
             "w": 8,
             "h": 8
           },
@@ -599,7 +686,7 @@ data:
           ]
         },
         {
-          "id": 20,
+          "id": 23,
           "type": "timeseries",
           "title": "Disk write latency",
           "description": "Time to write and sync a small file. A commit needs two syncs.",
@@ -609,7 +696,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 42,
+            "y": 50,
             "w": 8,
             "h": 8
           },
@@ -628,18 +715,18 @@ data:
           ]
         },
         {
-          "id": 21,
+          "id": 24,
           "type": "row",
           "title": "Queries",
           "gridPos": {
             "x": 0,
-            "y": 50,
+            "y": 58,
             "w": 24,
             "h": 1
           }
         },
         {
-          "id": 22,
+          "id": 25,
           "type": "timeseries",
           "title": "Statements per second",
           "description": "Statements of clients only.",
@@ -649,7 +736,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 51,
+            "y": 59,
             "w": 8,
             "h": 8
           },
@@ -668,7 +755,7 @@ data:
           ]
         },
         {
-          "id": 23,
+          "id": 26,
           "type": "timeseries",
           "title": "Errors per second",
           "description": "Statements that returned an error.",
@@ -678,7 +765,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 51,
+            "y": 59,
             "w": 8,
             "h": 8
           },
@@ -697,7 +784,7 @@ data:
           ]
         },
         {
-          "id": 24,
+          "id": 27,
           "type": "timeseries",
           "title": "Statement latency",
           "datasource": {
@@ -706,7 +793,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 51,
+            "y": 59,
             "w": 8,
             "h": 8
           },
@@ -735,7 +822,7 @@ data:
           ]
         },
         {
-          "id": 25,
+          "id": 28,
           "type": "timeseries",
           "title": "Load",
           "description": "The average number of running client statements.",
@@ -745,7 +832,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -764,7 +851,7 @@ data:
           ]
         },
         {
-          "id": 26,
+          "id": 29,
           "type": "timeseries",
           "title": "Rows examined per second",
           "datasource": {
@@ -773,7 +860,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -792,7 +879,7 @@ data:
           ]
         },
         {
-          "id": 27,
+          "id": 30,
           "type": "timeseries",
           "title": "Top queries by load",
           "datasource": {
@@ -801,7 +888,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -820,7 +907,7 @@ data:
           ]
         },
         {
-          "id": 28,
+          "id": 31,
           "type": "timeseries",
           "title": "Top queries by calls per second",
           "datasource": {
@@ -829,7 +916,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -848,7 +935,7 @@ data:
           ]
         },
         {
-          "id": 29,
+          "id": 32,
           "type": "timeseries",
           "title": "Top queries by mean latency",
           "datasource": {
@@ -857,7 +944,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -876,7 +963,7 @@ data:
           ]
         },
         {
-          "id": 30,
+          "id": 33,
           "type": "timeseries",
           "title": "Top queries by rows examined per call",
           "description": "A high value suggests a missing index.",
@@ -886,7 +973,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -905,18 +992,18 @@ data:
           ]
         },
         {
-          "id": 31,
+          "id": 34,
           "type": "row",
           "title": "Backups",
           "gridPos": {
             "x": 0,
-            "y": 75,
+            "y": 83,
             "w": 24,
             "h": 1
           }
         },
         {
-          "id": 32,
+          "id": 35,
           "type": "stat",
           "title": "Backup conditions",
           "datasource": {
@@ -925,7 +1012,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 76,
+            "y": 84,
             "w": 8,
             "h": 8
           },
@@ -950,7 +1037,7 @@ data:
           ]
         },
         {
-          "id": 33,
+          "id": 36,
           "type": "stat",
           "title": "Backup age",
           "datasource": {
@@ -959,7 +1046,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 76,
+            "y": 84,
             "w": 8,
             "h": 8
           },
@@ -990,7 +1077,7 @@ data:
           ]
         },
         {
-          "id": 34,
+          "id": 37,
           "type": "timeseries",
           "title": "Binlog archive lag",
           "description": "The transactions of this period could not be restored from the storage path.",
@@ -1000,7 +1087,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 76,
+            "y": 84,
             "w": 8,
             "h": 8
           },

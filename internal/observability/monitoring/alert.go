@@ -45,14 +45,16 @@ type Cluster struct {
 	Replicas        int32
 	// MaxLag is spec.replication.maxLag, or 0 if it is not set.
 	MaxLag time.Duration
+	// MaxCatchUpTime is spec.failover.maxCatchUpTime, or 0 if it is not set.
+	MaxCatchUpTime time.Duration
 	// MaxVolumeBytes is the size up to which the volumes expand automatically, or 0.
 	MaxVolumeBytes int64
 }
 
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
-	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.operationAlerts(), c.autopilotAlerts(), c.storeAlerts(),
-		c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts())
+	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.catchUpAlerts(), c.operationAlerts(), c.autopilotAlerts(),
+		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts())
 }
 
 // Names returns the names of alerts.

@@ -91,9 +91,18 @@ func (c Cluster) replicationPanels() []panel {
 		{typeGraph, "Commits that wait for replicas", unitCount, "A sustained value above a few means that replicas are not acknowledging.", []query{
 			c.perPod("mysql_instance_semisync_waiting_commits{SCOPE}", byPod),
 		}},
-		{typeGraph, "Replication lag", unitSeconds, "How far each replica is behind, and its estimated time to catch up at the rate of the last five minutes.", []query{
+		{typeGraph, "Replication lag", unitSeconds, "How far each replica is behind, and when its lag will be gone if it keeps falling as in the last five minutes.", []query{
 			c.perPod(lag, byPod),
-			c.perPod("0 * ("+lag+" < 1) or "+lag+" / -deriv("+lag+"[5m]) > 0 < 86400", "{{pod}} catches up in"),
+			c.perPod("0 * ("+lag+" < 1) or "+lag+" / -deriv("+lag+"[5m]) > 0 < 86400", "{{pod}} has no lag in"),
+		}},
+		{typeGraph, "Unapplied transactions", unitCount, "Transactions that a replica has received but not applied.", []query{
+			c.perPod("mysql_instance_gtid_unapplied_transactions{SCOPE}", byPod),
+		}},
+		{typeGraph, "Catch-up time", unitSeconds, "The time that a replica needs to apply what it has received. A failover waits for it.", []query{
+			c.perPod("mysql_instance_catch_up_seconds{SCOPE}", byPod),
+		}},
+		{typeGraph, "Commit delay", unitSeconds, "What the primary adds to commits to hold spec.failover.maxCatchUpTime.", []query{
+			c.perPod("mysql_instance_commit_delay_seconds{SCOPE}", byPod),
 		}},
 		{typeGraph, "Epoch", unitCount, "Increases each time the primary may change.", []query{
 			{c.ofInstances("max(mysql_instance_epoch{SCOPE})"), "epoch"},
