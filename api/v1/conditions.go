@@ -30,8 +30,8 @@ const (
 	//     without those whose PVC is being deleted (VolumeClaimDeleted).
 	//   - Unknown: the cluster is not bootstrapped yet. Reason NotBootstrapped.
 	ConditionDurable ConditionType = "Durable"
-	// ConditionCatchUpBounded indicates whether a replica could take over within spec.failover.maxCatchUpTime. It is absent
-	// if that field is not set, and does not affect Ready.
+	// ConditionCatchUpBounded indicates whether a replica could take over within spec.failover.maxCatchUpTime. It is
+	// absent if that field is not set, and does not affect Ready.
 	//   - True: an in-sync replica is within the bound, or was a few seconds ago. Reason WithinBound.
 	//   - False: none is (ReplicasBehind, LongTransaction, ApplierStopped), the primary's pod must be restarted before it
 	//     can delay commits (RestartRequired), or the MySQL settings conflict with the field (InvalidSpec).

@@ -243,7 +243,11 @@ func (v View) traffic(r Replica) Decision {
 		return r.in(mysqlv1.ReadReplicaPending, cmp.Or(report.Why, "waiting for mysqld to start and connect to the primary"))
 	case !current || report.Lag < 0 || report.Lag > limit:
 		// The message omits the current lag, which would cause a status write every second.
-		return r.in(mysqlv1.ReadReplicaCatchingUp, fmt.Sprintf("will serve reads when it is less than %s behind the primary", v.MaxLag/2))
+		why := fmt.Sprintf("will serve reads when it is less than %s behind the primary", v.MaxLag/2)
+		if report.LagCause != "" {
+			why = "lagging because it " + report.LagCause + "; " + why
+		}
+		return r.in(mysqlv1.ReadReplicaCatchingUp, why)
 	}
 	d := r.in(mysqlv1.ReadReplicaServing, "")
 	d.Serving = true

@@ -100,6 +100,8 @@ type Report struct {
 	Broken string
 	// Lag is negative if it is unknown.
 	Lag time.Duration
+	// LagCause is what its applier is doing, if it lags and that is known.
+	LagCause string
 	// Why is the manager's own explanation of its state.
 	Why string
 }

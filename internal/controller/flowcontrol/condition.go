@@ -18,8 +18,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
-// tolerance is how long the bound may be exceeded before the condition changes. The primary needs a few seconds to adapt
-// to a rise of the load, and each change of the condition is a status write.
+// tolerance is how long the bound may be exceeded before the condition changes. The primary needs a few seconds to
+// adapt to a rise of the load, and each change of the condition is a status write.
 const tolerance = 5 * time.Second
 
 // boundOf returns the bound that the instances must enforce, or 0.
@@ -30,8 +30,8 @@ func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 	return cluster.Spec.Failover.MaxCatchUpTime.Duration
 }
 
-// conditionOf returns CatchUpBounded for the instances' current snapshots. Its message has no figures, which would cause
-// a status write at each check.
+// conditionOf returns CatchUpBounded for the instances' current snapshots. Its message has no figures, which would
+// cause a status write at each check.
 func conditionOf(cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) kube.Condition {
 	c := kube.Condition{Type: mysqlv1.ConditionCatchUpBounded, Status: metav1.ConditionFalse}
 	ha := ptr.Deref(cluster.Status.HA, mysqlv1.HAStatus{})

@@ -190,7 +190,7 @@ func (s *scope) readReplicaReport(name string) *readreplica.Report {
 		Ordered: marker.GetRole() == wire.Role_ROLE_REPLICA && marker.GetEpoch() == ha.Epoch && marker.GetRevision() == ha.Revision,
 	}
 	out.Data, _ = version.OfData(marker.GetSeries(), marker.GetVersion()) // zero if it is unknown
-	out.Lag = readReplicaLag(reported, s.primaryReport())
+	out.Lag, out.LagCause = readReplicaLag(reported, s.primaryReport()), reported.GetCatchUp().GetCause()
 	// What it has found out about an earlier primary says nothing about the current one.
 	if marker.GetEpoch() == ha.Epoch && marker.GetSource() == ha.Primary {
 		out.Errant, out.Broken = reported.GetErrant() != "", whyBroken(reported)

@@ -40,8 +40,8 @@ type step struct {
 	took    time.Duration
 }
 
-// Observe returns the estimate for a reading: the backlog at the recent rate, plus the time that the current transaction
-// has taken so far. Nothing shows how much of one transaction is left, so it is assumed to be half done.
+// Observe returns the estimate for a reading: the backlog at the recent rate, plus the time that the current
+// transaction has taken so far. Nothing shows how much of one transaction is left, so it is assumed to be half done.
 func (m *Meter) Observe(r Reading) *wire.CatchUp {
 	m.record(r)
 	if r.Backlog == 0 {

@@ -11,8 +11,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
-// replicas asks the in-sync replicas for their estimates. One that does not respond must not hold up the others, so each
-// is asked in the background, once at a time.
+// replicas asks the in-sync replicas for their estimates. One that does not respond must not hold up the others, so
+// each is asked in the background, once at a time.
 type replicas struct {
 	env   component.Env
 	tasks sync.WaitGroup

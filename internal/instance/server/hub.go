@@ -52,8 +52,8 @@ func (h *Hub) Amend(change func(*wire.Snapshot)) {
 	h.publish(s)
 }
 
-// Report changes the reports for all later snapshots. It publishes none itself: a component that derives its report from
-// each snapshot would double their number.
+// Report changes the reports for all later snapshots. It publishes none itself: a component that derives its report
+// from each snapshot would double their number.
 func (h *Hub) Report(change func(*Reports)) {
 	h.mu.Lock()
 	defer h.mu.Unlock()

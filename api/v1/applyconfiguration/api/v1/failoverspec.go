@@ -17,8 +17,8 @@ type FailoverSpecApplyConfiguration struct {
 	// suits most clusters, because the old primary rejoins automatically as a replica. The delay does not apply if the
 	// primary's pod is deleted.
 	Delay *metav1.Duration `json:"delay,omitempty"`
-	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 1s to
-	// 10m, for example 2s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
+	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
+	// 10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
 	// the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
 	MaxCatchUpTime *metav1.Duration `json:"maxCatchUpTime,omitempty"`
 }
