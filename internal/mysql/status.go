@@ -215,11 +215,16 @@ func gatherCounters(ctx context.Context, conn *sql.Conn, st *Status) error {
 			st.WaitSessions = n
 		case "rpl_semi_sync_replica_status":
 			st.ReplicaStatus = value == "ON"
-		case "innodb_buffer_pool_load_status": // "Loading buffer pool(s) from …", then "Loaded 128/512 pages"
-			st.LoadingBufferPool = strings.HasPrefix(value, "Load")
+		case "innodb_buffer_pool_load_status":
+			st.LoadingBufferPool = isLoading(value)
 		}
 		return nil
 	})
+}
+
+// isLoading reads Innodb_buffer_pool_load_status. "Loading of buffer pool not started" means that no load will follow.
+func isLoading(status string) bool {
+	return strings.HasPrefix(status, "Loading buffer pool") || strings.HasPrefix(status, "Loaded ")
 }
 
 func gatherDumps(ctx context.Context, conn *sql.Conn, st *Status) error {

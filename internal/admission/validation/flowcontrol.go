@@ -3,6 +3,8 @@
 package validation
 
 import (
+	"time"
+
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -23,4 +25,23 @@ func ValidateFlowControl(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
 		}
 	}
 	return errs
+}
+
+const (
+	// defaultSwitchoverTimeout is the default of spec.switchover.timeout.
+	defaultSwitchoverTimeout = 5 * time.Second
+
+	warningCatchUpTime = "spec.failover.maxCatchUpTime: it exceeds spec.switchover.timeout (default 5s), so updates and node drains " +
+		"may wait for as long as the replicas cannot keep up; lower it, or raise that timeout"
+)
+
+func warnOfCatchUpTime(s *mysqlv1.MySQLClusterSpec) string {
+	timeout := defaultSwitchoverTimeout
+	if s.Switchover.Timeout != nil {
+		timeout = s.Switchover.Timeout.Duration
+	}
+	if bound := s.Failover.MaxCatchUpTime; bound != nil && bound.Duration > timeout {
+		return warningCatchUpTime
+	}
+	return ""
 }

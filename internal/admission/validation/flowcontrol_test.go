@@ -3,6 +3,7 @@
 package validation
 
 import (
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -27,5 +28,17 @@ func TestCommitDelaySettingsConflictOnlyWithABound(t *testing.T) {
 				t.Errorf("a spec that was stored without the webhook stops the operator: %v", errs)
 			}
 		})
+	}
+}
+
+func TestBoundAboveTheSwitchoverTimeoutIsWarnedOf(t *testing.T) {
+	cluster := valid()
+	cluster.Spec.Failover.MaxCatchUpTime = duration(time.Minute)
+	if got := Warnings(cluster); !slices.Contains(got, warningCatchUpTime) {
+		t.Errorf("warnings = %q, want that of the timeout", got)
+	}
+	cluster.Spec.Switchover.Timeout = duration(time.Minute)
+	if got := Warnings(cluster); slices.Contains(got, warningCatchUpTime) {
+		t.Errorf("warnings = %q after the timeout was raised", got)
 	}
 }

@@ -33,7 +33,7 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	for _, warning := range []string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
 		warnOfRowLimit(&c.Spec), warnOfSortBuffer(&c.Spec), warnOfThreadCache(&c.Spec),
-		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfGuardUsers(&c.Spec), warnOfCatchUpTime(&c.Spec), warnOfDeletion(&c.Spec),
 	} {
 		if warning != "" {
 			out = append(out, warning)

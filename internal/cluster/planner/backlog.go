@@ -27,7 +27,9 @@ func (i Instance) catchUp() time.Duration {
 	if estimate, known := r.CatchUp.Get(); known && i.backlog() > 0 {
 		return estimate
 	}
-	return time.Duration(i.backlog()) * assumedApplyTime
+	s, _ := r.Server.Get()
+	lag, _ := s.Lag.Get()
+	return max(lag, time.Duration(i.backlog())*assumedApplyTime)
 }
 
 // compareBacklogs orders instances by catch-up time. Fractions of a second are within the error of an estimate.
@@ -47,12 +49,8 @@ func (i Instance) farBehind(timeout time.Duration) bool {
 	return lag > timeout || i.backlog() > growSlack
 }
 
-// failoverLimit is the longest catch-up time at which a replica replaces a primary that may return. Flow control keeps
-// replicas near a longer bound for hours, and a failover must not be postponed for that.
-func (v View) failoverLimit() time.Duration { return max(maxFailoverLag, v.Spec.MaxCatchUp) }
-
-// opensWithinBound reports whether Spec.MaxCatchUp prefers a candidate. If none is within the bound, it prefers those
-// that come close to the quickest.
+// opensWithinBound reports whether Spec.MaxCatchUp prefers a candidate: no other would open sooner by more than the
+// bound, or in half the time. A smaller difference is not worth a clone.
 //
 // A member that has received more cannot replicate from the candidate, and is re-cloned. What it has in addition was
 // never acknowledged, but the candidate must find enough other copies to open, and errantPolicy must allow the clone.
@@ -60,14 +58,18 @@ func (v View) opensWithinBound(i Instance, candidates []Instance) bool {
 	if v.Spec.MaxCatchUp == 0 {
 		return false
 	}
-	limit, quickest := v.Spec.MaxCatchUp, i.catchUp()
+	quickest := i.catchUp()
 	for _, o := range candidates {
 		quickest = min(quickest, o.catchUp())
 	}
-	if quickest > limit {
-		limit = 2 * quickest
-	}
-	return i.catchUp() <= limit && (countCompatible(i, candidates) == len(candidates) || !v.Spec.KeepErrant && opensWith(v, i))
+	soon := i.catchUp() <= quickest+max(v.Spec.MaxCatchUp, quickest)
+	return soon && (countCompatible(i, candidates) == len(candidates) || !v.Spec.KeepErrant && opensWith(v, i))
+}
+
+// keepsLead reports whether a new primary that was preferred for Spec.MaxCatchUp will still open before a member that
+// it has passed over. Otherwise one that needs longer than promoteDeadline would be replaced by the slower member.
+func (v View) keepsLead(primary, passedOver Instance) bool {
+	return v.Spec.MaxCatchUp > 0 && opensWith(v, primary) && primary.catchUp() < passedOver.catchUp()
 }
 
 // primaryRestartsSooner reports whether Spec.MaxCatchUp is better served by the primary of record, whose manager is
@@ -75,11 +77,17 @@ func (v View) opensWithinBound(i Instance, candidates []Instance) bool {
 // needed as a copy. Only sets that no longer grow are compared.
 func (v View) primaryRestartsSooner(candidates []Instance) bool {
 	p, r, live := v.primary()
-	restarts := live && v.HA.Opened && r.State != StateRunning && r.Hang.Kind == HangNone && !leaving(p, r) && r.DownFor <= waitForPrimary
-	if v.Spec.MaxCatchUp == 0 || !restarts || len(candidates) == 0 || slices.ContainsFunc(candidates, Instance.receives) {
+	if v.Spec.MaxCatchUp == 0 || !live || !v.restarts(p, r) || len(candidates) == 0 || slices.ContainsFunc(candidates, Instance.receives) {
 		return false
 	}
-	return rankCandidates(v, candidates)[0].farBehind(v.failoverLimit())
+	return rankCandidates(v, candidates)[0].farBehind(maxFailoverLag)
+}
+
+// restarts reports whether the primary is expected back soon. One that the election has fenced for a hang no longer
+// reports that hang, which the cooldown records.
+func (v View) restarts(p Instance, r Report) bool {
+	hung := r.Hang.Kind != HangNone || v.HA.RestCause == causeHang && v.inCooldown(v.HA.RestUntil, hangCooldown)
+	return v.HA.Opened && r.State != StateRunning && !hung && !leaving(p, r) && r.DownFor <= waitForPrimary
 }
 
 func (i Instance) receives() bool {

@@ -112,7 +112,7 @@ func rankCandidates(v View, answers []Instance) []Instance {
 			-compareBool(v.opensWithinBound(a, answers), v.opensWithinBound(b, answers)),
 			-cmp.Compare(countCompatible(a, answers), countCompatible(b, answers)),
 			-cmp.Compare(a.held().Count(), b.held().Count()),
-			compareBool(a.farBehind(v.failoverLimit()), b.farBehind(v.failoverLimit())),
+			compareBool(a.farBehind(maxFailoverLag), b.farBehind(maxFailoverLag)),
 			-compareBool(a.Name == v.HA.Target, b.Name == v.HA.Target),
 			compareBool(a.LastResort, b.LastResort),
 			compareBool(a.evacuationWanted(), b.evacuationWanted()),

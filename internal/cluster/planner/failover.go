@@ -109,7 +109,7 @@ func primaryRecovering(v View) bool {
 // replicas keep applying in the meantime.
 func opensSoon(v View, all, running []Instance) bool {
 	return slices.ContainsFunc(running, func(m Instance) bool {
-		return !m.farBehind(v.failoverLimit()) && len(all)+len(replicaOnlyInstances(v, m, all)) >= v.Spec.requiredCopies()
+		return !m.farBehind(maxFailoverLag) && len(all)+len(replicaOnlyInstances(v, m, all)) >= v.Spec.requiredCopies()
 	})
 }
 
@@ -159,11 +159,15 @@ func assessPassedOver(v View) assessment {
 	}
 	for _, m := range v.HA.InSync {
 		i, _ := v.instance(m.Name)
-		if m.Name != p.Name && i.errant() && (overdue || !v.mayDiscard(i)) && unelectable(v, m) == "" {
+		if m.Name != p.Name && blocksOpening(v, p, i) && unelectable(v, m) == "" {
 			return assessment{dead: true, permanent: true, why: p.Name + " cannot open without " + m.Name + ", which has more transactions"}
 		}
 	}
 	return assessment{}
+}
+
+func blocksOpening(v View, primary, i Instance) bool {
+	return i.errant() && (v.Now.After(v.HA.StepDeadline) || !v.mayDiscard(i)) && !v.keepsLead(primary, i)
 }
 
 // promotedAt returns when the Promote step began.
@@ -220,7 +224,7 @@ func assessStuck(v View) assessment {
 // opensSooner reports whether a member could open before a new primary that is far behind. One that lacks some of the
 // primary's transactions needs other replicas. Without them the two would replace each other until the backlog is gone.
 func (v View) opensSooner(i, primary Instance) bool {
-	return primary.farBehind(v.failoverLimit()) && !i.farBehind(v.failoverLimit()) && (i.held().Contains(primary.held()) || opensWith(v, i))
+	return primary.farBehind(maxFailoverLag) && !i.farBehind(maxFailoverLag) && (i.held().Contains(primary.held()) || opensWith(v, i))
 }
 
 // assessIsolated detects a running primary to which so few members are connected that it cannot acknowledge commits.

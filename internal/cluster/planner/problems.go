@@ -65,8 +65,8 @@ const (
 	// ReasonPromotedWithLoss means that an instance was promoted although missing instances may hold acknowledged writes.
 	// Their data is kept if they return.
 	ReasonPromotedWithLoss Reason = "PromotedWithDataLoss"
-	// ReasonSwitchingOver means that a planned switchover is in progress. The old primary briefly stops accepting
-	// clients.
+	// ReasonSwitchingOver means that a planned switchover waits for its target to load the buffer pool, or is in progress.
+	// The old primary then briefly stops accepting clients.
 	ReasonSwitchingOver Reason = "SwitchingOver"
 	// ReasonSwitchoverGivenUp means that a switchover was aborted or cannot start. The current primary continues.
 	ReasonSwitchoverGivenUp Reason = "SwitchoverGivenUp"
@@ -167,7 +167,7 @@ func problems() []problem {
 		{"The cluster accepts writes, and is a site that must not", "Make the primary follow", beginFollowing},
 		{"The user accepts data loss", "Promote the requested instance and keep the data of the other instances", override},
 		{"The deadline of a primary change is too far away, because it was stored by an operator whose clock is ahead", "Reset the deadline", correctDeadline},
-		{"An election is in progress", "Promote the member that the others can replicate from; if none responds, resume the old primary", elect},
+		{"An election is in progress", "Promote the member that the others can replicate from; with `maxCatchUpTime`, prefer a quicker one that can open without the others. Resume the old primary if none responds, or if it restarts sooner than the winner catches up", elect},
 		{"The primary has failed (by its own report or by two witnesses) or has too few connected replicas, and the others can continue without it", "Raise the epoch, so that only this election or the old primary can continue", beginElection},
 		{"The primary has lost its data, and no instance can replace it", "Report what is missing", primaryLost},
 		{"The primary is unreachable, and there is no second witness", "Take no action", primaryUnreachable},

@@ -45,7 +45,7 @@ func conditionOf(cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapsho
 		c.Message = primary.GetInstance() + " runs an earlier release and cannot delay commits; run `kubectl mysql restart " + cluster.Name + "`"
 	case len(replicas) == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, mysqlv1.ReasonNotMeasured, "no in-sync replica reports its catch-up time"
-	case replicas[0].GetCatchUp().Time() <= bound:
+	case slices.ContainsFunc(replicas, func(s *wire.Snapshot) bool { return !isBroken(s) && s.GetCatchUp().Time() <= bound }):
 		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonWithinBound
 		c.Message = fmt.Sprintf("an in-sync replica can catch up within %s", bound)
 	default:
@@ -72,9 +72,14 @@ func measuredReplicas(ha mysqlv1.HAStatus, reports map[string]*wire.Snapshot) (r
 	return replicas
 }
 
+// isBroken reports whether a replica cannot take over, however small its backlog is.
+func isBroken(s *wire.Snapshot) bool {
+	return s.GetServer().GetNeedsClone() || s.GetServer().GetApplierError() != "" && !s.GetServer().GetApplierRunning()
+}
+
 // whyBehind describes the replica that the primary steers by. It does not name it, because equal ones take turns.
 func whyBehind(replicas []*wire.Snapshot) (mysqlv1.Reason, string) {
-	at := slices.IndexFunc(replicas, func(s *wire.Snapshot) bool { return !s.GetCatchUp().GetApplierStopped() })
+	at := slices.IndexFunc(replicas, func(s *wire.Snapshot) bool { return !isBroken(s) && !s.GetCatchUp().GetApplierStopped() })
 	if at < 0 {
 		return mysqlv1.ReasonApplierStopped, "their appliers are stopped for a backup or a clone, or by an error; delaying commits would not help"
 	}

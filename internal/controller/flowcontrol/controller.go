@@ -113,7 +113,11 @@ func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 	var wg sync.WaitGroup
 	defer wg.Wait()
 	for name, s := range reports {
-		if s.MaxCatchUpMilliseconds == nil || s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() {
+		if s.MaxCatchUpMilliseconds == nil {
+			delivered = delivered && predatesFlowControl(s)
+			continue
+		}
+		if s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() {
 			continue
 		}
 		if delivered = false; !mayChange(cluster) {

@@ -134,6 +134,10 @@ func TestBoundReachesEveryMemberAndIsRemovedFromOneThatReturns(t *testing.T) {
 	if !f.reconcile("", "") {
 		t.Fatal("the controller has stopped while db-2 may still have the bound")
 	}
+	f.reports["db-2"] = &wire.Snapshot{Instance: "db-2"}
+	if !f.reconcile("", "") {
+		t.Fatal("the controller has stopped before the restarted manager reported its bound")
+	}
 	f.reports["db-2"] = away
 	f.reconcile("", "")
 	if f.wantBound(0); f.reconcile("", "") {
@@ -175,6 +179,13 @@ func TestConditionNamesWhyTheBoundIsExceeded(t *testing.T) {
 			f.reconcile(reason, test.text)
 		})
 	}
+}
+
+func TestBrokenReplicaWithASmallBacklogIsNotWithinTheBound(t *testing.T) {
+	f := newFixture(t)
+	delete(f.reports, "db-2")
+	f.reports["db-1"].Server.ApplierError = "duplicate key"
+	f.reconcile(mysqlv1.ReasonApplierStopped, "error")
 }
 
 func TestPrimaryOfAnEarlierReleaseNeedsARestart(t *testing.T) {

@@ -37,7 +37,19 @@ type workerRow struct {
 }
 
 // readWork samples the applier's workers.
-func readWork(ctx context.Context, db *sql.DB) (w work, err error) {
+func readWork(ctx context.Context, pool *sql.DB) (w work, err error) {
+	db, err := pool.Conn(ctx)
+	if err != nil {
+		return w, fmt.Errorf("connect: %w", err)
+	}
+	defer func() { _ = db.Close() }() // back to the pool
+	if _, err := db.ExecContext(ctx, `SET SESSION show_gipk_in_create_table_and_information_schema = ON`); err != nil {
+		return w, fmt.Errorf("show generated primary keys: %w", err)
+	}
+	return listWork(ctx, db)
+}
+
+func listWork(ctx context.Context, db *sql.Conn) (w work, err error) {
 	var row workerRow
 	var rows []workerRow
 	into := []any{&row.thread, &row.statement, &row.schema, &row.name, &row.pending}

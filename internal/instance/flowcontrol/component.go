@@ -95,10 +95,12 @@ func (t *throttle) wait(ctx context.Context, env component.Env, bound time.Durat
 }
 
 func (t *throttle) step(ctx context.Context, env component.Env, bound time.Duration) (err error) {
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
 	var next state
-	if snapshot, _ := env.Latest(); bound > 0 && snapshot.AcceptsWrites() {
+	snapshot, _ := env.Latest()
+	if snapshot.GetState() != wire.State_STATE_RUNNING {
+		t.gauge.Set(0) // the next mysqld starts without a delay
+	}
+	if bound > 0 && snapshot.AcceptsWrites() {
 		next, err = t.decide(ctx, snapshot, bound)
 	}
 	if (next.delay > 0) != (t.state.delay > 0) {
@@ -110,8 +112,10 @@ func (t *throttle) step(ctx context.Context, env component.Env, bound time.Durat
 
 // decide counts the commits itself, because a snapshot may predate the current delay.
 func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, bound time.Duration) (state, error) {
+	query, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
 	var text string
-	if err := t.db.QueryRowContext(ctx, `SELECT @@GLOBAL.gtid_executed`).Scan(&text); err != nil {
+	if err := t.db.QueryRowContext(query, `SELECT @@GLOBAL.gtid_executed`).Scan(&text); err != nil {
 		return state{}, fmt.Errorf("count the commits: %w", err)
 	}
 	executed, err := gtid.Parse(text)
@@ -130,8 +134,9 @@ func (t *throttle) apply(ctx context.Context) error {
 	if t.delays = t.delays || delay > 0; !t.delays {
 		return nil
 	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
 	if _, err := t.db.ExecContext(ctx, `SET GLOBAL binlog_group_commit_sync_delay = ?`, delay.Microseconds()); err != nil {
-		t.gauge.Set(0) // mysqld has exited, and starts without a delay
 		return fmt.Errorf("set the commit delay: %w", err)
 	}
 	t.gauge.Set(delay.Seconds())

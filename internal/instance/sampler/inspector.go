@@ -92,16 +92,17 @@ func (in *inspector) refresh(ctx context.Context, db *sql.DB, now time.Time, win
 		}
 	}
 	found := *base // the service may be encoding the published one
-	if found.Keyless, err = readKeyless(ctx, conn); err != nil {
-		return err
+	found.Keyless, err = readKeyless(ctx, conn)
+	if err != nil && in.found != nil { // the full inspection is published anyway, or it would be repeated
+		found.Keyless = in.found.Keyless
 	}
 	in.found = &found
 	in.store.update(func(h *history) { h.schema = &found })
 	if !full {
-		return nil
+		return err
 	}
 	in.full = now
-	return writeUsage(in.file, in.usage)
+	return errors.Join(err, writeUsage(in.file, in.usage))
 }
 
 func (in *inspector) inspect(ctx context.Context, conn *sql.Conn, now time.Time) (*signals.Schema, error) {
