@@ -105,7 +105,7 @@ func slowReplicasDelayCommits(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 
 // A replica scans a table without a key for each row event, so the lag grows with the square of the rows.
 func TestAutopilotNamesATableWithoutAKey(t *testing.T) {
-	const table, thousandsOfRows = "visits", 35
+	const table, thousandsOfRows = "visits", 55
 	p := newPiloted(t, 2, func(s *mysqlv1.MySQLClusterSpec) { s.Replication.MaxLag = &metav1.Duration{Duration: 2 * time.Second} })
 	a, kubectl := application(t, p.c), install(t, p.c)
 	a.write(t, "CREATE TABLE "+table+" (visitor INT, page VARCHAR(200))")
