@@ -18,7 +18,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-const catchUpBound = 2 * time.Second
+const (
+	catchUpBound = 2 * time.Second
+	// applierDelay makes replicas lag also on a busy machine. The primary can exceed it, with up to 250 ms.
+	applierDelay = 150 * time.Millisecond
+)
 
 // slowReplicas makes each replica wait before every group of commits, until the returned function is called.
 func slowReplicas(t *testing.T, c *mysqlv1.MySQLCluster, delay time.Duration) (end func()) {
@@ -76,14 +80,14 @@ func awaitCatchUpTime(t *testing.T, c *mysqlv1.MySQLCluster, period time.Duratio
 	})
 }
 
-// The four clients offer up to 200 commits a second, and four applier workers manage 80 at most.
+// The four clients offer up to 200 commits a second, and the six applier workers of each replica manage 40.
 func slowReplicasDelayCommits(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primary, verifyNoElection := c.Status.HA.Primary, expectNoElection(t, c)
 	bound := func(to time.Duration) error { return env.BoundCatchUp(context.WithoutCancel(t.Context()), c, to) }
 	removeBound := once(t, func() error { return bound(0) })
 	must(t, bound(catchUpBound))
 	a.report(t, func(*framework.Load) {
-		speedUp := slowReplicas(t, c, 50*time.Millisecond)
+		speedUp := slowReplicas(t, c, applierDelay)
 		awaitCommitDelay(t, c, primary, someDelay)
 		awaitCatchUpTime(t, c, 3*catchUpBound) // without the delay, it would grow by a second each second
 		becomes(t, c, time.Minute, state{mysqlv1.ConditionCatchUpBounded, metav1.ConditionTrue, mysqlv1.ReasonWithinBound})

@@ -32,7 +32,7 @@ func TestHeavyFlowControl(t *testing.T) {
 		} {
 			passed := t.Run(step.name, func(t *testing.T) {
 				c := ready(t, l.c, heavyTimeout)
-				speedUp := slowReplicas(t, c, 100*time.Millisecond)
+				speedUp := slowReplicas(t, c, applierDelay)
 				awaitCommitDelay(t, c, c.Status.HA.Primary, someDelay)
 				step.run(t, c, speedUp)
 				speedUp()
