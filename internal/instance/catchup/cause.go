@@ -83,7 +83,7 @@ func cause(estimate *wire.CatchUp, w work, busiest table) string {
 		return "applies a long transaction on " + suspect(w.oldest).String()
 	case long:
 		return "applies a long transaction"
-	case busiest.name != "":
+	case busiest.name != "" && estimate.GetStalledMilliseconds() <= estimate.GetMilliseconds()/2: // else one may become long
 		return "applies many transactions, most on " + busiest.String()
 	}
 	return ""

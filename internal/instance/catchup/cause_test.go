@@ -17,7 +17,7 @@ func TestCauseNamesTheTableOrStatementWithoutLiterals(t *testing.T) {
 		"applies a long transaction on `a`.`c\uFFFD`, which has no primary key": cause(long, work{oldest: []table{keyed, keyless}}, keyed),
 		"applies a long transaction":                                            cause(long, work{}, keyed),
 		"applies many transactions, most on `a`.`b`":                            cause(&wire.CatchUp{}, work{statement: "DROP TABLE t"}, keyed),
-		"": cause(&wire.CatchUp{}, work{}, table{}),
+		"": cause(&wire.CatchUp{Milliseconds: 1501, StalledMilliseconds: 1500}, work{}, keyed),
 	} {
 		if got != want {
 			t.Errorf("cause = %q, want %q", got, want)
