@@ -47,7 +47,8 @@ spec:
         - --new-table-name=_%T_new # with a fixed name, a second run stops at the table of the first
         - --chunk-time=0.2
         # Clients wait behind a statement that waits for a metadata lock, so wait briefly and try often.
-        - --set-vars=lock_wait_timeout=2,max_execution_time=0
+        # With MySQL 9.7's default explain_format, the tool estimates 0 rows, and copies the table in one transaction.
+        - --set-vars=lock_wait_timeout=2,max_execution_time=0,explain_format=TRADITIONAL
         - --tries=create_triggers:60:2,swap_tables:60:2,drop_triggers:60:2,copy_rows:60:0.5
         # The defaults pause at 25 running threads and abort at 50, which a busy server always has.
         - --max-load=Threads_running=100

@@ -47,6 +47,9 @@ func TestSchemaChangeKeepsWritesAndSurvivesFailover(t *testing.T) {
 	a := application(t, c)
 	a.write(t, createOrders)
 
+	// This run also creates the account, which a replica would not get while its applier is blocked.
+	schemaChangeEnds(t, startSchemaChange(t, c, "missing", "FORCE"), false, "does not exist")
+
 	stop := writeOrders(t, a)
 	change, release := pausedSchemaChange(t, c, "MODIFY amount BIGINT NOT NULL")
 	release()
