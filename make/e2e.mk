@@ -95,7 +95,7 @@ e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
 e2e-integrations: export E2E_VELERO = $(TOOL_velero)
-e2e-import e2e-router e2e-platforms e2e-integrations bench-router bench-autopilot: export LOAD_ROUTER = 1
+e2e-import e2e-router e2e-platforms e2e-integrations bench-router bench-requests bench-autopilot: export LOAD_ROUTER = 1
 e2e-access: export LOAD_TOOLKIT = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
@@ -186,6 +186,14 @@ bench-rollout: ## Measure the write gap and the duration of a rolling restart, a
 .PHONY: bench-router
 bench-router: ## Measure the write gap of a node drain with and without the router (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRouterDrain$$" ./test/bench)
+
+.PHONY: bench-requests
+bench-requests: ## Count the requests that a switchover fails, with and without the drain (RUNS=…, TESTS=Hikari); needs a JDK, libhikaricp-java and libmariadb-java.
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFailedRequests$$/$(TESTS)" ./test/bench)
+
+.PHONY: bench-warmup
+bench-warmup: ## Measure the read latency before and after a rolling update (RUNS=…); needs sysbench.
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestReadsAfterUpdate$$" ./test/bench)
 
 # AUTOPILOT_SECONDS is the length of the changing load. AUTOPILOT_RUNS replaces RUNS for the other two measurements.
 AUTOPILOT_SECONDS ?= 300

@@ -145,6 +145,7 @@ func TestRouter(t *testing.T) {
 	c, r := withRouter(t, "three_instances", framework.Router())
 	hasRouters(t, c, 2, time.Minute)
 	t.Run("switchover under load", func(t *testing.T) { routedSwitchover(t, c, r) })
+	t.Run("short transactions finish", func(t *testing.T) { routedTransactionsFinish(t, c, r) })
 	expectNoWarnings(t, c)
 	t.Run("frozen primary", func(t *testing.T) {
 		now := ready(t, c, time.Minute)
@@ -195,6 +196,28 @@ func routedSwitchover(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
 		dumpLogs(t.Context(), t, c.Namespace) // later subtests delete the router pods
 	}
 	r.reaches(t, naming.PortRouterReads, replicas(ready(t, c, time.Minute))...)
+}
+
+// routedTransactionsFinish allows several attempts, because a saturated machine delays the drain. Without a drain, a
+// switchover fails about twelve of the 16 clients.
+func routedTransactionsFinish(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
+	const attempts, tolerated = 5, 3
+	clients, err := env.Requests(t.Context(), r.Container, "-host", r.host)
+	must(t, err)
+	defer func() { must(t, clients.Stop(t.Context())) }()
+	_, err = clients.Settle(t.Context())
+	must(t, err)
+	for range attempts {
+		now := ready(t, c, time.Minute)
+		lead(t, now, aReplica(now))
+		got, err := clients.Settle(t.Context())
+		must(t, err)
+		t.Logf("write gap %s, failed requests: %v", got.Gap, got.Errors)
+		if len(got.Errors) <= tolerated {
+			return
+		}
+	}
+	t.Errorf("each of %d switchovers failed more than %d requests", attempts, tolerated)
 }
 
 // routersDrain deletes the router pods during a statement that outlasts their preStop hook.

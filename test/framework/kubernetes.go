@@ -35,8 +35,8 @@ type Kubernetes struct {
 	StorageClass string
 
 	config *rest.Config
-	// load and heavy return the binaries of test/load and test/heavy, which are built once.
-	load, heavy func() ([]byte, error)
+	// load, heavy and requests return the binaries of these programs in test, which are built once.
+	load, heavy, requests func() ([]byte, error)
 }
 
 // Connect reads E2E_KUBECONFIG, E2E_MYSQL_VERSION and E2E_STORAGE_CLASS.
@@ -55,7 +55,8 @@ func Connect() (*Kubernetes, error) {
 	if err := errors.Join(clientgoscheme.AddToScheme(scheme), mysqlv1.AddToScheme(scheme), mysqlv1alpha1.AddToScheme(scheme)); err != nil {
 		return nil, fmt.Errorf("build scheme: %w", err)
 	}
-	k := &Kubernetes{Version: version, StorageClass: os.Getenv("E2E_STORAGE_CLASS"), config: config, load: buildOnce("load"), heavy: buildOnce("heavy")}
+	k := &Kubernetes{Version: version, StorageClass: os.Getenv("E2E_STORAGE_CLASS"), config: config}
+	k.load, k.heavy, k.requests = buildOnce("load"), buildOnce("heavy"), buildOnce("requests")
 	if k.Client, err = client.New(config, client.Options{Scheme: scheme}); err != nil {
 		return nil, fmt.Errorf("connect: %w", err)
 	}
