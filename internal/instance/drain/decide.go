@@ -15,13 +15,17 @@ const (
 	// minIdle separates a connection that is back in its pool from one that is between two statements of a request, such
 	// as the validation and BEGIN.
 	minIdle = 2 * time.Millisecond
-	// maxDelay is how late a KILL may be. A session that has been idle for long gets a share of that time in addition.
-	maxDelay, idleShare = 2 * time.Millisecond, 8
+	// maxDelay is how late a KILL may be at first, and delayShare divides the times that extend it.
+	maxDelay, delayShare = 2 * time.Millisecond, 8
 )
 
-// likelyIdle reports whether a session that was seen idle may still be closed after a delay. On a saturated node the
-// manager waits tens of milliseconds for a CPU, and the KILL would hit the session's next transaction.
-func likelyIdle(c mysql.Client, delay time.Duration) bool { return delay <= maxDelay+c.Age/idleShare }
+// mayClose reports whether a session that was seen idle may still be closed after a delay. On a saturated node the
+// manager waits tens of milliseconds for a CPU, and the KILL would hit the session's next transaction. More is
+// tolerated for a session that has been idle for long, and the longer the drain has tried: a session that stays open
+// almost certainly gets an error.
+func mayClose(c mysql.Client, delay, tried time.Duration) bool {
+	return delay <= maxDelay+(c.Age+tried)/delayShare
+}
 
 // decide returns the sessions to close now, and how many others are worth waiting for. A session that has been in
 // the same state for Timeout is not: one that holds a user lock for hours would prolong every switchover.

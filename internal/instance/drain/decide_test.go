@@ -39,8 +39,12 @@ func TestOnlyIdleSessionsOfRoutersAreClosed(t *testing.T) {
 
 func TestDelayedKillSparesRecentlyUsedSession(t *testing.T) {
 	recent, spare := mysql.Client{Age: 5 * time.Millisecond}, mysql.Client{Age: time.Minute}
-	if !likelyIdle(recent, time.Millisecond) || likelyIdle(recent, 20*time.Millisecond) || !likelyIdle(spare, Timeout) {
+	const late = 20 * time.Millisecond
+	if !mayClose(recent, time.Millisecond, 0) || mayClose(recent, late, 0) || !mayClose(spare, late, 0) {
 		t.Error("only the recently used session must be spared, and only after a long delay")
+	}
+	if !mayClose(recent, late, Timeout/2) {
+		t.Error("the session is still spared when the drain is about to end")
 	}
 }
 

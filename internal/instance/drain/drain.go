@@ -33,6 +33,8 @@ type Drain struct {
 
 	// killed holds the closed sessions, which mysqld may still list.
 	killed map[uint64]bool
+	// firstAsked is when the sessions were first listed.
+	firstAsked time.Time
 	// fastest is the shortest time that listing the sessions has taken, or zero.
 	fastest time.Duration
 }
@@ -89,6 +91,7 @@ func (d *Drain) run(ctx context.Context, db *mysql.Server, routers *Routers) (fi
 
 func (d *Drain) closeIdle(ctx context.Context, db *mysql.Server, pods routerPods) (finished bool, err error) {
 	asked := time.Now()
+	d.firstAsked = cmp.Or(d.firstAsked, asked)
 	clients, err := db.Clients(ctx)
 	if err != nil {
 		return false, err
@@ -98,7 +101,7 @@ func (d *Drain) closeIdle(ctx context.Context, db *mysql.Server, pods routerPods
 	d.fastest = min(took, cmp.Or(d.fastest, took))
 	idle, left := decide(clients, pods)
 	for _, c := range idle {
-		if !d.Running() || !likelyIdle(c, time.Since(due)) {
+		if !d.Running() || !mayClose(c, time.Since(due), asked.Sub(d.firstAsked)) {
 			left++
 			continue
 		}
