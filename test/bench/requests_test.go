@@ -32,8 +32,7 @@ const hikariClassPath = "/usr/share/java/HikariCP.jar:/usr/share/java/mariadb-ja
 // poolClient starts the clients of one kind of connection pool against a Service.
 type poolClient func(t *testing.T, service string) (*framework.Requests, error)
 
-// TestFailedRequests prints how many requests a switchover fails, with and without the drain. The clients of the
-// router and those of -rw see the same switchovers.
+// TestFailedRequests prints how many requests a switchover fails, with and without the drain.
 func TestFailedRequests(t *testing.T) {
 	ns := namespace(t)
 	k := keelson{cluster(t, ns, "routed", 3, func(s *mysqlv1.MySQLClusterSpec) { s.Router = framework.Router() })}
@@ -59,9 +58,12 @@ func TestFailedRequests(t *testing.T) {
 		{"HikariCP with aliveBypassWindowMs=0", k.hikari("-Dcom.zaxxer.hikari.aliveBypassWindowMs=0")},
 		{"database/sql without pauses", inGo("-pause", "0")},
 	} {
-		t.Run(strings.ReplaceAll(c.name, "/", " "), func(t *testing.T) {
-			table = append(table, k.failedRequests(t, c.name, c.start)...)
-		})
+		for _, through := range [][2]string{{"router", naming.Router(k.Name)}, {"-rw", naming.ServiceRW(k.Name)}} {
+			label := c.name + " | " + through[0]
+			t.Run(strings.ReplaceAll(c.name, "/", " ")+" "+through[0], func(t *testing.T) {
+				table = append(table, k.failedRequests(t, label, startClients(t, c.start, through[1]))...)
+			})
+		}
 	}
 	fmt.Println(strings.Join(table, "\n"))
 }
@@ -86,24 +88,19 @@ type failures struct {
 	gaps   []time.Duration
 }
 
-// failedRequests returns the rows of one kind of client.
-func (k keelson) failedRequests(t *testing.T, name string, start poolClient) (rows []string) {
-	clients := []*framework.Requests{startClients(t, start, naming.Router(k.Name)), startClients(t, start, naming.ServiceRW(k.Name))}
-	for _, drain := range []string{"YES", "NO"} {
+// failedRequests returns the rows of one kind of client and one Service.
+func (k keelson) failedRequests(t *testing.T, label string, clients *framework.Requests) (rows []string) {
+	for _, drain := range []string{"yes", "no"} {
 		k.trackTransactions(t, drain)
-		var routed, direct failures
-		for _, c := range clients {
-			_, err := c.Settle(t.Context())
-			must(t, err)
-		}
+		_, err := clients.Settle(t.Context())
+		must(t, err)
+		var got failures
 		for range runs {
 			switchOver(t, k)
-			routed.add(t, clients[0])
-			direct.add(t, clients[1])
+			got.add(t, clients)
 		}
-		t.Logf("drain %s; router: %v %v; -rw: %v %v", drain, routed.counts, routed.gaps, direct.counts, direct.gaps)
-		drain = strings.ToLower(drain)
-		rows = append(rows, routed.row(name+" | router | "+drain), direct.row(name+" | -rw | "+drain))
+		t.Logf("drain %s: failed %v, gaps %v", drain, got.counts, got.gaps)
+		rows = append(rows, got.row(label+" | "+drain))
 	}
 	return rows
 }
