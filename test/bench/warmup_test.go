@@ -23,9 +23,9 @@ import (
 // sysbenchRowBytes is the size of a sysbench row in InnoDB's clustered index.
 const sysbenchRowBytes = 225
 
-// TestReadsAfterUpdate prints the p99 latency of reads on the primary in the 30 s before and after a rolling update. The
-// reads are spread evenly over a table that fills nine tenths of the buffer pool. A miss may be served from the node's
-// page cache, so the pages that InnoDB had to read are printed too.
+// TestReadsAfterUpdate prints the p99 latency of reads on the primary in the 30 s before and after a rolling update.
+// The reads are spread evenly over a table that fills nine tenths of the buffer pool. A miss may be served from the
+// node's page cache, so the pages that InnoDB had to read are printed too.
 func TestReadsAfterUpdate(t *testing.T) {
 	k := keelson{cluster(t, namespace(t), "warm", 3, func(s *mysqlv1.MySQLClusterSpec) {
 		s.UpdateStrategy.Soak, s.TLS.Required, s.Storage.Size = &metav1.Duration{}, new(false), resource.MustParse("2Gi")
