@@ -134,3 +134,9 @@ func TestDelayIsCapped(t *testing.T) {
 		t.Errorf("%+v, want a delay of %s", s, maxDelay)
 	}
 }
+
+func TestFewSlowCommitsAreBounded(t *testing.T) {
+	m := newModel(2*time.Second, 4, 25*time.Millisecond, 30)
+	m.run(m.settling())
+	wantHeld(t, m, 30)
+}
