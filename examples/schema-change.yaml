@@ -130,7 +130,31 @@ data:
     sub init { my ($self, %args) = @_; $self->{table} = $args{orig_tbl} }
     sub after_create_new_table { my ($self, %args) = @_; $self->{copy} = $args{new_tbl} }
 
-    # The tool silently omits rows that violate a unique key, and does not notice that its triggers were dropped.
+    # The triggers use REPLACE, so under a stricter unique key, a new row would delete an old one from the copy.
+    sub after_alter_new_table {
+      my ($self) = @_;
+      my ($old, $new) = map { $self->unique_keys($_) } @$self{qw(table copy)};
+      for my $name (sort keys %$new) {
+        my $implies = sub { !grep { !$new->{$name}{$_} } keys %{$_[0]} };
+        grep { $implies->($_) } values %$old
+          or die "The unique key $name would be new or stricter, which can lose rows. Use ALTER TABLE for this change.\n";
+      }
+    }
+
+    # Describes how the parts of each unique key compare values. A value that does not fit a shorter column is an error.
+    sub unique_keys {
+      my ($self, $table) = @_;
+      my $parts = $self->primary->selectall_arrayref(q{SELECT s.INDEX_NAME, CONCAT_WS(' ', COLUMN_NAME, s.EXPRESSION, s.SUB_PART,
+          c.COLLATION_NAME, c.GENERATION_EXPRESSION, CASE WHEN c.DATA_TYPE LIKE '%int' THEN 'int'
+          WHEN c.DATA_TYPE LIKE 'var%' THEN c.DATA_TYPE ELSE c.COLUMN_TYPE END)
+        FROM information_schema.STATISTICS s LEFT JOIN information_schema.COLUMNS c USING (TABLE_SCHEMA, TABLE_NAME, COLUMN_NAME)
+        WHERE s.TABLE_SCHEMA = ? AND s.TABLE_NAME = ? AND s.NON_UNIQUE = 0}, undef, @$table{qw(db tbl)});
+      my %keys;
+      $keys{$_->[0]}{$_->[1]} = 1 for @$parts;
+      return \%keys;
+    }
+
+    # The tool does not notice that rows are missing, or that its triggers were dropped.
     sub before_swap_tables {
       my ($self) = @_;
       return unless $self->{execute};

@@ -82,7 +82,7 @@ func TestSchemaChangeRefusesToLoseData(t *testing.T) {
 	a.write(t, `CREATE TABLE codes (id INT PRIMARY KEY, code VARCHAR(9) COLLATE utf8mb4_bin UNIQUE);
 		INSERT INTO codes VALUES (1, 'abc'), (2, 'ABC')`)
 	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(2) COLLATE utf8mb4_bin"), false, "Data truncated")
-	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(9) COLLATE utf8mb4_general_ci"), false, "the copy has 1")
+	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(9) COLLATE utf8mb4_general_ci"), false, "new or stricter")
 	if got := a.write(t, "SELECT GROUP_CONCAT(code ORDER BY id) FROM codes"); got != "abc,ABC" {
 		t.Errorf("the table has %q, want abc,ABC", got)
 	}

@@ -17,6 +17,8 @@ const (
 	minIdle = 2 * time.Millisecond
 	// maxDelay is how late a KILL may be at first, and delayShare divides the times that extend it.
 	maxDelay, delayShare = 2 * time.Millisecond, 8
+	// longIdle limits the idle time that counts. A pool turns to its spare connections as the others are closed.
+	longIdle = 160 * time.Millisecond
 )
 
 // mayClose reports whether a session that was seen idle may still be closed after a delay. On a saturated node the
@@ -24,7 +26,7 @@ const (
 // tolerated for a session that has been idle for long, and the longer the drain has tried: a session that stays open
 // almost certainly gets an error.
 func mayClose(c mysql.Client, delay, tried time.Duration) bool {
-	return delay <= maxDelay+(c.Age+tried)/delayShare
+	return delay <= maxDelay+(min(c.Age, longIdle)+tried)/delayShare
 }
 
 // decide returns the sessions to close now, and how many others are worth waiting for. A session that has been in
