@@ -812,6 +812,17 @@ spec:
                     - message: delay must be between 0s and 1h, for example 10s
                       rule: duration(self) >= duration('0s') && duration(self) <=
                         duration('1h')
+                  maxCatchUpTime:
+                    description: |-
+                      maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
+                      10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
+                      the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: maxCatchUpTime must be between 2s and 10m, for example
+                        5s
+                      rule: duration(self) >= duration('2s') && duration(self) <=
+                        duration('10m')
                 type: object
               hibernate:
                 description: hibernate stops all instances and keeps their PVCs. Set

@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cf3446a3fcae34293de1f738f8909e85b6408c8149f1ebd7ffe419162d1c866b
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:25da46602a44e5bf4ef0f8ea245ae9332adfb97d64af1401e2808bc0eb780591
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -5107,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:cf3446a3fcae34293de1f738f8909e85b6408c8149f1ebd7ffe419162d1c866b
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:25da46602a44e5bf4ef0f8ea245ae9332adfb97d64af1401e2808bc0eb780591
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
