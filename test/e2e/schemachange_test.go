@@ -22,7 +22,7 @@ import (
 // createOrders creates the table that is changed, and a twin that gets the same writes and is left alone.
 const createOrders = `CREATE TABLE orders (id INT PRIMARY KEY, amount INT NOT NULL, note VARCHAR(64));
 	SET cte_max_recursion_depth = 50000;
-	INSERT INTO orders WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 50000) SELECT n, n, SHA2(n, 256) FROM s;
+	INSERT INTO orders WITH RECURSIVE s (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM s WHERE n < 50000) SELECT n, n + 0, SHA2(n, 256) FROM s;
 	CREATE TABLE twin LIKE orders; INSERT INTO twin SELECT * FROM orders; ANALYZE TABLE orders`
 
 // orderWriter inserts, updates and deletes in both tables until /tmp/stop exists. The updates and deletions alternate
@@ -48,12 +48,12 @@ func TestSchemaChangeKeepsWritesAndSurvivesFailover(t *testing.T) {
 	a.write(t, createOrders)
 
 	// This run also creates the account, which a replica would not get while its applier is blocked.
-	schemaChangeEnds(t, startSchemaChange(t, c, "missing", "FORCE"), false, "does not exist")
+	schemaChangeEnds(t, startSchemaChange(t, c, "missing", "FORCE"), jobFails, "does not exist")
 
 	stop := writeOrders(t, a)
 	change, release := pausedSchemaChange(t, c, "MODIFY amount BIGINT NOT NULL")
 	release()
-	schemaChangeEnds(t, change, true, "Successfully altered")
+	schemaChangeEnds(t, change, jobSucceeds, "Successfully altered")
 	hasOrdersSchema(t, a, "int,bigint,varchar(64)\t0\t0")
 
 	c = ready(t, c, 2*time.Minute)
@@ -61,15 +61,15 @@ func TestSchemaChangeKeepsWritesAndSurvivesFailover(t *testing.T) {
 	change, release = pausedSchemaChange(t, c, second)
 	must(t, env.KillInstances(t.Context(), c.Namespace, c.Status.HA.Primary))
 	release()
-	schemaChangeEnds(t, change, false, "was not altered")
+	schemaChangeEnds(t, change, jobFails, "was not altered")
 	a.isServed(t)
 	c = ready(t, c, 4*time.Minute)
 	hasOrdersSchema(t, a, "int,bigint,varchar(64)\t3\t1")
-	schemaChangeEnds(t, startSchemaChange(t, c, "orders", second), false, "has triggers")
+	schemaChangeEnds(t, startSchemaChange(t, c, "orders", second), jobFails, "has triggers")
 
 	a.write(t, manualCleanUp(t))
 	hasOrdersSchema(t, a, "int,bigint,varchar(64)\t0\t0")
-	schemaChangeEnds(t, startSchemaChange(t, c, "orders", second), true, "Successfully altered")
+	schemaChangeEnds(t, startSchemaChange(t, c, "orders", second), jobSucceeds, "Successfully altered")
 	hasOrdersSchema(t, a, "int,bigint,varchar(200)\t0\t0")
 	hasAllOrders(t, c, stop())
 	ready(t, c, 2*time.Minute)
@@ -81,8 +81,8 @@ func TestSchemaChangeRefusesToLoseData(t *testing.T) {
 	a := application(t, c)
 	a.write(t, `CREATE TABLE codes (id INT PRIMARY KEY, code VARCHAR(9) COLLATE utf8mb4_bin UNIQUE);
 		INSERT INTO codes VALUES (1, 'abc'), (2, 'ABC')`)
-	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(2) COLLATE utf8mb4_bin"), false, "Data truncated")
-	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(9) COLLATE utf8mb4_general_ci"), false, "new or stricter")
+	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(2) COLLATE utf8mb4_bin"), jobFails, "Data truncated")
+	schemaChangeEnds(t, startSchemaChange(t, c, "codes", "MODIFY code VARCHAR(9) COLLATE utf8mb4_general_ci"), jobFails, "new or stricter")
 	if got := a.write(t, "SELECT GROUP_CONCAT(code ORDER BY id) FROM codes"); got != "abc,ABC" {
 		t.Errorf("the table has %q, want abc,ABC", got)
 	}
@@ -136,14 +136,19 @@ func pausedSchemaChange(t *testing.T, c *mysqlv1.MySQLCluster, alter string) (ch
 	}
 }
 
+// jobResult is the expected end of a Job.
+type jobResult bool
+
+const jobSucceeds, jobFails jobResult = true, false
+
 // schemaChangeEnds checks the result and the log of a run, and deletes its Job.
-func schemaChangeEnds(t *testing.T, change *framework.SchemaChange, want bool, text string) {
+func schemaChangeEnds(t *testing.T, change *framework.SchemaChange, want jobResult, text string) {
 	t.Helper()
 	succeeded, err := change.Wait(t.Context(), 4*time.Minute)
 	must(t, err)
 	log, err := change.Log(t.Context())
 	must(t, err)
-	if succeeded != want || !strings.Contains(log, text) {
+	if jobResult(succeeded) != want || !strings.Contains(log, text) {
 		t.Fatalf("the Job succeeded: %t; want %t and %q in its log:\n%s", succeeded, want, text, log)
 	}
 	must(t, change.Delete(t.Context()))

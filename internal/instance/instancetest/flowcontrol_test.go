@@ -86,15 +86,15 @@ func (w *world) awaitBound(name string, bound time.Duration) {
 	})
 }
 
-func (w *world) awaitDelay(name string) {
+func (w *world) awaitDelay() {
 	w.t.Helper()
-	w.scrapeUntil(name, "commits are delayed", func(s scraped) bool { return s[delayMetric] > 0 })
+	w.scrapeUntil(w.ha.primary, "commits are delayed", func(s scraped) bool { return s[delayMetric] > 0 })
 }
 
-func (w *world) awaitNoDelay(name, because string) {
+func (w *world) awaitNoDelay(because string) {
 	w.t.Helper()
-	admin := w.admin(name)
-	w.scrapeUntil(name, "the delay ends because "+because, func(s scraped) bool {
+	admin := w.admin(w.ha.primary)
+	w.scrapeUntil(w.ha.primary, "the delay ends because "+because, func(s scraped) bool {
 		return s[delayMetric] == 0 && admin.query("SELECT @@binlog_group_commit_sync_delay") == "0"
 	})
 }
@@ -119,46 +119,46 @@ func (w *world) updateHotRow() (stop func()) {
 }
 
 func commitsAreDelayedWhileThatHelps(w *world) {
-	const primary, slow = "db-0", 150 * time.Millisecond
+	const slow = 150 * time.Millisecond
 	w.setBound(catchUpBound)
-	hung := w.ever(primary, func(s *wire.Snapshot) bool { return s.GetHang().GetKind() == wire.HangKind_HANG_KIND_COMMIT })
+	hung := w.ever(w.ha.primary, func(s *wire.Snapshot) bool { return s.GetHang().GetKind() == wire.HangKind_HANG_KIND_COMMIT })
 	w.setCommitDelay(slow, "db-1", "db-2")
 	stop := w.updateHotRow()
-	w.awaitDelay(primary)
+	w.awaitDelay()
 
 	_, release1 := w.connect("db-1").hold("SELECT * FROM hot FOR SHARE")
 	_, release2 := w.connect("db-2").hold("SELECT * FROM hot FOR SHARE")
 	w.await("db-1", "it is held up", func(s *wire.Snapshot) bool { return s.GetCatchUp().InLongTransaction() })
-	w.awaitNoDelay(primary, "one transaction holds up the replicas")
+	w.awaitNoDelay("one transaction holds up the replicas")
 	release1()
 	release2()
-	w.awaitDelay(primary)
+	w.awaitDelay()
 
 	w.setCommitDelay(0, "db-2")
 	w.await("db-2", "it is within the bound", func(s *wire.Snapshot) bool { return s.GetCatchUp().Time() < catchUpBound/4 })
-	w.awaitNoDelay(primary, "one replica keeps up")
+	w.awaitNoDelay("one replica keeps up")
 	if hung() {
 		w.t.Error("the delay was reported as a hang")
 	}
 
 	w.shrink("db-2")
-	w.awaitDelay(primary) // only the slow replica is in sync now
+	w.awaitDelay() // only the slow replica is in sync now
 	w.setBound(0)
-	w.awaitNoDelay(primary, "the bound is removed")
+	w.awaitNoDelay("the bound is removed")
 	w.setBound(catchUpBound)
-	w.awaitDelay(primary)
+	w.awaitDelay()
 
 	w.instances["db-1"].kill()
-	w.awaitNoDelay(primary, "the replica is gone")
+	w.awaitNoDelay("the replica is gone")
 	w.instances["db-1"].start()
 	w.awaitBound("db-1", catchUpBound)
 	w.await("db-1", "it runs", func(s *wire.Snapshot) bool { return s.GetServer() != nil })
 	w.setCommitDelay(slow, "db-1")
 	w.sendRoles()
-	w.awaitDelay(primary)
+	w.awaitDelay()
 
 	w.drain()
-	w.awaitNoDelay(primary, "the primary closes")
+	w.awaitNoDelay("the primary closes")
 	stop()
 	if text := w.admin("db-1").query("SELECT @@binlog_group_commit_sync_delay"); !strings.HasPrefix(text, "150") {
 		w.t.Errorf("the delay that the user set on a replica is %s now", text)

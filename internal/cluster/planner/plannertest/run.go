@@ -97,13 +97,12 @@ func Draw(seed uint64) Scenario {
 			s.Faults[f].At = s.Faults[0].At + time.Duration(rng.Int64N(int64(4*time.Second)))
 		}
 	}
-	s.drawBacklogs(rng)
-	return s
+	return s.withBacklogs(rng)
 }
 
-// drawBacklogs draws what depends on the catch-up time. With a bound, one replica is also far behind from the start,
+// withBacklogs draws what depends on the catch-up time. With a bound, one replica is also far behind from the start,
 // because otherwise few elections would have a reason to pass over a member.
-func (s *Scenario) drawBacklogs(rng *rand.Rand) {
+func (s Scenario) withBacklogs(rng *rand.Rand) Scenario {
 	n := s.Spec.Replicas
 	if rng.IntN(4) == 0 {
 		s.NoEstimate = 1 + rng.IntN(n)
@@ -115,6 +114,7 @@ func (s *Scenario) drawBacklogs(rng *rand.Rand) {
 		s.Spec.MaxCatchUp = time.Duration(1+rng.IntN(3)) * time.Second
 		s.Faults = append(s.Faults, Fault{Kind: "fall behind", A: rng.IntN(n), For: time.Duration(5+rng.IntN(15)) * time.Second})
 	}
+	return s
 }
 
 func drawFault(rng *rand.Rand, n int, within time.Duration) Fault {
