@@ -21,6 +21,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
+// drainScenarios insert negative IDs, because a ledger continues from the highest one.
 var drainScenarios = []scenario{
 	{"a router's short transactions finish", shortTransactionsFinish},
 	{"only a router's idle sessions are closed, and an abort reopens", drainClosesOnlyIdleSessions},
@@ -114,7 +115,7 @@ const (
 func shortTransactionsFinish(w *world) {
 	ctx, routers := w.t.Context(), []*routerPod{w.router("127.0.0.2"), w.router("127.0.0.3")}
 	for attempt := range drainAttempts {
-		first, failures := 3000000+attempt*routedClients, make([]error, routedClients)
+		first, failures := -1000+attempt*routedClients, make([]error, routedClients)
 		var open []*sql.Tx
 		for n := range routedClients {
 			tx, err := routers[n%len(routers)].db.BeginTx(ctx, nil)
@@ -138,7 +139,7 @@ func shortTransactionsFinish(w *world) {
 			continue
 		}
 		for _, r := range routers {
-			count := (&session{w: w, db: r.db}).query(fmt.Sprintf("SELECT COUNT(*) FROM ledger WHERE id - %d BETWEEN 0 AND %d", first, routedClients-1))
+			count := (&session{w: w, db: r.db}).query(fmt.Sprintf("SELECT COUNT(*) FROM ledger WHERE id - (%d) BETWEEN 0 AND %d", first, routedClients-1))
 			if count != strconv.Itoa(routedClients) {
 				w.t.Errorf("%s of %d transactions are committed", count, routedClients)
 			}
@@ -156,10 +157,10 @@ func drainClosesOnlyIdleSessions(w *world) {
 	idle := w.hold(r.db, "SELECT COUNT(*) FROM ledger")
 	kept := map[string]*sql.Conn{
 		"an empty transaction":    w.hold(r.db, "BEGIN"),
-		"an implicit transaction": w.hold(r.db, "SET autocommit = 0", "INSERT INTO ledger VALUES (1000060)"),
+		"an implicit transaction": w.hold(r.db, "SET autocommit = 0", "INSERT INTO ledger VALUES (-60)"),
 		"a table lock":            w.hold(r.db, "LOCK TABLES locked WRITE"),
 		"a user lock":             w.hold(r.db, "DO GET_LOCK('leader', 0)"),
-		"a prepared transaction":  w.hold(r.db, "XA START 'kept'", "INSERT INTO ledger VALUES (1000061)", "XA END 'kept'", "XA PREPARE 'kept'"),
+		"a prepared transaction":  w.hold(r.db, "XA START 'kept'", "INSERT INTO ledger VALUES (-61)", "XA END 'kept'", "XA PREPARE 'kept'"),
 		"a direct connection":     w.hold(direct.db, "DO 1"),
 	}
 	for attempt := 0; idle.PingContext(w.t.Context()) == nil; attempt++ {
@@ -183,9 +184,9 @@ func drainClosesOnlyIdleSessions(w *world) {
 func drainEndsAtItsDeadline(w *world) {
 	r := w.router("127.0.0.2")
 	w.endlessTransaction(r)
-	w.hold(r.db, "BEGIN", "INSERT INTO ledger VALUES (1000062)")
+	w.hold(r.db, "BEGIN", "INSERT INTO ledger VALUES (-62)")
 	w.hold(r.db, "CREATE TABLE read_locked (id INT PRIMARY KEY)", "LOCK TABLES read_locked READ")
-	w.hold(r.db, "XA START 'left'", "INSERT INTO ledger VALUES (1000063)", "XA END 'left'", "XA PREPARE 'left'")
+	w.hold(r.db, "XA START 'left'", "INSERT INTO ledger VALUES (-63)", "XA END 'left'", "XA PREPARE 'left'")
 	w.closeGently()
 	w.openAll()
 	w.connect(w.ha.primary).exec("XA COMMIT 'left'")
@@ -207,7 +208,7 @@ func drainNeedsInstrumentation(w *world) {
 func crashDuringADrain(w *world) {
 	old, others, r := w.ha.primary, w.others(), w.router("127.0.0.2")
 	w.endlessTransaction(r)
-	w.hold(r.db, "INSERT INTO ledger VALUES (1000064)")
+	w.hold(r.db, "INSERT INTO ledger VALUES (-64)")
 	w.drain()
 	w.await(old, "it drains", w.applied)
 	w.instances[old].killMysqld()
@@ -216,7 +217,7 @@ func crashDuringADrain(w *world) {
 	w.promote(others[0], others[1])
 	w.grow(old)
 	w.equal()
-	if got := w.connect(w.ha.primary).query("SELECT COUNT(*) FROM ledger WHERE id = 1000064"); got != "1" {
+	if got := w.connect(w.ha.primary).query("SELECT COUNT(*) FROM ledger WHERE id = -64"); got != "1" {
 		w.t.Error("the new primary lacks an acknowledged row")
 	}
 }

@@ -67,7 +67,7 @@ func TestEveryServerFieldIsConverted(t *testing.T) {
 		Barrier: "00000000-0000-0000-0000-000000000001:1", ReplicaEnabled: true, ReplicaStatus: true,
 		Receiver: wire.ReceiverState_RECEIVER_STATE_CONNECTED, ApplierRunning: true, ApplierError: "a", ReceiverError: "r",
 		NeedsClone: true, DumpAccounts: []string{naming.AccountReplication(1)}, ReceiverDownMilliseconds: 1, ReceiverIsNew: true,
-		OldestWaitMilliseconds: 1, Closed: true, Hearsay: &wire.Hearsay{BarrierHeld: true},
+		OldestWaitMilliseconds: 1, Closed: true, LoadingBufferPool: true, Hearsay: &wire.Hearsay{BarrierHeld: true},
 	}).Get()
 	for value, i := reflect.ValueOf(got), 0; i < value.NumField(); i++ {
 		if value.Field(i).IsZero() {
