@@ -51,10 +51,21 @@ func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {
 		FailoverDelay:     duration(spec.Failover.Delay),
 		MaxCatchUp:        duration(spec.Failover.MaxCatchUpTime),
 		MaxAckDelay:       duration(spec.Replication.MaxAckDelay),
-		SwitchoverTimeout: duration(spec.Switchover.Timeout),
+		SwitchoverTimeout: switchoverTimeout(&spec),
 		Follow:            importsData(cluster),
 		KeepErrant:        spec.Replication.ErrantPolicy == mysqlv1.ErrantManual,
 	}
+}
+
+// leastRoutedSwitchover is twice the second for which a primary drains the router's sessions. With less, a busy session
+// would abort every switchover.
+const leastRoutedSwitchover = 2 * time.Second
+
+func switchoverTimeout(spec *mysqlv1.MySQLClusterSpec) time.Duration {
+	if spec.Router != nil && spec.Switchover.Timeout != nil {
+		return max(spec.Switchover.Timeout.Duration, leastRoutedSwitchover)
+	}
+	return duration(spec.Switchover.Timeout)
 }
 
 func duration(d *metav1.Duration) time.Duration {

@@ -15,9 +15,9 @@ import (
 )
 
 const (
-	// Timeout bounds a drain. It is half of the smallest switchover.timeout, which the manager does not know; the primary
-	// must close and the target catch up in the other half.
-	Timeout = 500 * time.Millisecond
+	// Timeout bounds a drain. With a router, the operator allows a switchover at least twice as long, so that the primary
+	// can close and the target catch up.
+	Timeout = time.Second
 	// pollInterval is short, because a busy pool leaves a connection idle for only a few milliseconds.
 	pollInterval = time.Millisecond
 )
