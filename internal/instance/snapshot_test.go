@@ -23,7 +23,7 @@ func TestWireServerSetsEveryField(t *testing.T) {
 		ReceiverError: "purged", ApplierError: "broken", Received: gtid.MustParse("00000000-0000-0000-0000-000000000001:1"),
 	}
 	v := view{
-		answering: true, startID: "s", opened: true, receiverDown: time.Second, receiverIsNew: true, up: time.Second,
+		answering: true, startID: "s", opened: true, receiverDown: time.Second, receiverIsNew: true, loadingPool: true, up: time.Second,
 		status: mysql.Status{
 			ServerUUID: "u", ServerID: 1, SourceEnabled: true, SourceStatus: true, WaitFor: 2, Clients: 2, WaitSessions: 1, OldestWait: time.Second,
 			ReplicaEnabled: true, ReplicaStatus: true, DumpThreads: []mysql.Session{{User: "keelson_repl_1"}}, Channel: lost, Feed: lost,
