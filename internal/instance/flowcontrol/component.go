@@ -123,7 +123,7 @@ func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, bound ti
 		return state{}, fmt.Errorf("count the commits: %w", err)
 	}
 	in := input{now: time.Now(), bound: bound, committed: executed.Count()}
-	if in.committed != t.state.committed || t.state.delay > 0 { // an idle primary asks nobody
+	if in.committed != t.state.committed || t.state.delay > 0 { // an idle primary does not ask the replicas
 		in.replicas = t.replicas.measure(ctx, snapshot)
 	}
 	return t.state.next(in), nil
