@@ -151,7 +151,7 @@ simulate-lifecycle: ## Run SEEDS=100000 simulated scenarios of overlapping opera
 
 # In the planner files that decide elections and the in-sync set, a test must detect every mutated condition. A mutation
 # that changes nothing means that the condition is redundant.
-MUTATED := election failover switchover members acklist primary detection adopt repair cooldown
+MUTATED := election failover isolation switchover members acklist primary detection adopt repair cooldown
 MUTATE := $(ROOT)/_output/mutate
 
 .PHONY: mutate

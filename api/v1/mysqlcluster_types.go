@@ -347,7 +347,8 @@ type FailoverSpec struct {
 
 	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
 	// 10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
-	// the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+	// the primary delays each commit by up to 250 ms. A failover still waits for a slower replica if that one is needed as
+	// the second copy. By default there is no bound, and commits are never delayed.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('2s') && duration(self) <= duration('10m')",message="maxCatchUpTime must be between 2s and 10m, for example 5s"
 	// +optional
 	MaxCatchUpTime *metav1.Duration `json:"maxCatchUpTime,omitempty"`
@@ -356,7 +357,7 @@ type FailoverSpec struct {
 // SwitchoverSpec configures planned primary changes.
 type SwitchoverSpec struct {
 	// timeout is how long writes may be paused for a switchover, from 1s to 10m. The default is 5s. After that the
-	// switchover is aborted and the old primary is reopened.
+	// switchover is aborted and the old primary is reopened. With a router, a value below 2s counts as 2s.
 	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('1s') && duration(self) <= duration('10m')",message="timeout must be between 1s and 10m, for example 5s"
 	// +optional
 	Timeout *metav1.Duration `json:"timeout,omitempty"`

@@ -83,11 +83,12 @@ func (v View) primaryRestartsSooner(candidates []Instance) bool {
 	return rankCandidates(v, candidates)[0].farBehind(maxFailoverLag)
 }
 
-// restarts reports whether the primary is expected back soon. One that the election has fenced for a hang no longer
-// reports that hang, which the cooldown records.
+// restarts reports whether the primary is expected back soon. One that the election has fenced no longer reports its
+// hang or isolation, so the stored cause decides.
 func (v View) restarts(p Instance, r Report) bool {
 	hung := r.Hang.Kind != HangNone || v.HA.RestCause == causeHang && v.inCooldown(v.HA.RestUntil, hangCooldown)
-	return v.HA.Opened && r.State != StateRunning && !hung && !leaving(p, r) && r.DownFor <= waitForPrimary
+	return v.HA.Opened && r.State != StateRunning && !hung && v.HA.RestCause != causeIsolation &&
+		!leaving(p, r) && r.DownFor <= waitForPrimary
 }
 
 func (i Instance) receives() bool {

@@ -16,6 +16,9 @@ const (
 	causeElection RestCause = "Election"
 	// causeHang: an election began because of a hang that may recur. The next such hang gets a longer timeout.
 	causeHang RestCause = "Hang"
+	// causeIsolation: the replicas could not reach a primary. It lasts until a primary opens, and meanwhile none is
+	// replaced for its backlog. If RestUntil is set, the replicas have until then to connect to the new primary.
+	causeIsolation RestCause = "Isolation"
 	// causeSwitchover: a switchover was aborted, and the primary can keep running.
 	causeSwitchover RestCause = "Switchover"
 	// causeShutdown: a switchover from a terminating primary was aborted. Postpones the next attempt too, because a pod

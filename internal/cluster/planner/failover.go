@@ -3,7 +3,6 @@
 package planner
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"time"
@@ -62,7 +61,7 @@ func beginElection(v View) (Decision, bool) {
 			return startElection(v, now.why), true
 		}
 	}
-	return Decision{}, false
+	return suspectIsolation(v)
 }
 
 func startElection(v View, why string) Decision {
@@ -75,6 +74,8 @@ func startElection(v View, why string) Decision {
 	}
 	if _, r, _ := v.primary(); r.Hang.Kind.mayRecur() {
 		ha.RestUntil, ha.RestCause = v.Now.Add(hangCooldown), causeHang
+	} else if assessIsolated(v).dead || v.HA.RestCause == causeIsolation {
+		ha.RestUntil, ha.RestCause = time.Time{}, causeIsolation
 	}
 	return Decision{
 		Reason: ReasonElecting, Because: []string{why}, Persist: &ha, Available: Of(false), Progressing: true,
@@ -170,6 +171,10 @@ func blocksOpening(v View, primary, i Instance) bool {
 	return i.errant() && (v.Now.After(v.HA.StepDeadline) || !v.mayDiscard(i)) && !v.keepsLead(primary, i)
 }
 
+func (v View) promotionOverdue() bool {
+	return v.HA.Step == stepPromote && v.Now.After(v.HA.StepDeadline)
+}
+
 // promotedAt returns when the Promote step began.
 func (h HA) promotedAt() time.Time { return h.StepDeadline.Add(-promoteDeadline) }
 
@@ -202,7 +207,7 @@ func opensWith(v View, primary Instance) bool {
 // reachable: otherwise a new leader whose clock is ahead would declare it stuck before its first report.
 func assessStuck(v View) assessment {
 	p, _, live := v.primary()
-	if v.HA.Step != stepPromote || !v.Now.After(v.HA.StepDeadline) || !live {
+	if !v.promotionOverdue() || !live {
 		return assessment{}
 	}
 	for _, m := range v.HA.InSync {
@@ -223,42 +228,10 @@ func assessStuck(v View) assessment {
 
 // opensSooner reports whether a member could open before a new primary that is far behind. One that lacks some of the
 // primary's transactions needs other replicas. Without them the two would replace each other until the backlog is gone.
+// After an isolation, the election would choose the isolated instance, which has the most and cannot open.
 func (v View) opensSooner(i, primary Instance) bool {
-	return primary.farBehind(maxFailoverLag) && !i.farBehind(maxFailoverLag) && (i.held().Contains(primary.held()) || opensWith(v, i))
-}
-
-// assessIsolated detects a running primary to which so few members are connected that it cannot acknowledge commits.
-// They cannot be removed from the set, and a partition between two nodes can last for hours. The other members
-// continue without the primary if there are enough of them.
-func assessIsolated(v View) assessment {
-	p, r, live := v.primary()
-	all, running, _ := electable(v)
-	if !live || !r.reachable() || !v.HA.Opened || !opensSoon(v, all, running) {
-		return assessment{}
-	}
-	left, disconnected := len(v.HA.InSync), []Member(nil)
-	for _, m := range v.HA.InSync {
-		if _, sure := memberLost(v, r, m); m.Name == p.Name || !sure {
-			continue
-		}
-		left--
-		if disconnectedTooLong(v, r, m) {
-			disconnected = append(disconnected, m)
-		}
-	}
-	return assessment{
-		// A lowered minInSync takes effect next.
-		dead: left < min(v.HA.MinInSync, v.Spec.requiredCopies()) && len(disconnected) > 0,
-		why:  fmt.Sprintf("%s is running but cannot acknowledge writes: it has no replication connection from %s", p.Name, memberNames(disconnected)),
-	}
-}
-
-// disconnectedTooLong reports whether a running member has been disconnected from a running primary for too long.
-func disconnectedTooLong(v View, primary Report, m Member) bool {
-	i, _ := v.instance(m.Name)
-	r, _ := i.live()
-	s, running := r.Server.Get()
-	return running && couldConnect(primary, s) && s.ReceiverDown >= v.Spec.FailoverDelay
+	return v.HA.RestCause != causeIsolation && primary.farBehind(maxFailoverLag) && !i.farBehind(maxFailoverLag) &&
+		(i.held().Contains(primary.held()) || opensWith(v, i))
 }
 
 // elect collects the answers and makes the winner the primary of record (CAS 1). The in-sync set does not change: all
@@ -332,11 +305,11 @@ func promote(v View, answers []Instance, refused map[string]string) Decision {
 	}
 }
 
-// setPrimary records a new primary, which starts closed. It inherits only the cooldown after a hang: a failed
-// switchover says nothing about the new primary, whose node may be drained next.
+// setPrimary records a new primary, which starts closed. It inherits only the cause of a hang or an isolation: a
+// failed switchover says nothing about the new primary, whose node may be drained next.
 func setPrimary(ha *HA, primary string) {
 	ha.Primary, ha.Opened, ha.Joining, ha.Target, ha.Aborts = primary, false, nil, "", 0
-	if !ha.RestCause.mayBe(causeHang) {
+	if !ha.RestCause.mayBe(causeHang) && ha.RestCause != causeIsolation {
 		ha.RestUntil, ha.RestCause = time.Time{}, ""
 	}
 }

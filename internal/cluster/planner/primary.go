@@ -109,6 +109,9 @@ func openPrimary(v View) (Decision, bool) {
 	}
 	ha.InSync, ha.Joining, ha.MinInSync, ha.Opened = held, nil, v.Spec.requiredCopies(), true
 	ha.Step, ha.StepDeadline = "", time.Time{}
+	if ha.RestCause == causeIsolation {
+		ha.RestUntil, ha.RestCause = time.Time{}, ""
+	}
 	return Decision{
 		Reason:      ReasonOpening,
 		Because:     []string{whoHolds(p.Name, held)},

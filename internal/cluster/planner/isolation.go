@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package planner
+
+import (
+	"fmt"
+	"time"
+)
+
+// attachTimeout is how long the replicas have to connect to a new primary that is overdue.
+const attachTimeout = 10 * time.Second
+
+// assessIsolated detects a running primary to which so few members are connected that it cannot acknowledge commits.
+// They cannot be removed from the set, and a partition between two nodes can last for hours. The other members
+// continue without the primary if there are enough of them.
+func assessIsolated(v View) assessment {
+	if !v.HA.Opened && (!v.suspectsIsolation() || v.inCooldown(v.HA.RestUntil, attachTimeout)) {
+		return assessment{}
+	}
+	return assessConnections(v)
+}
+
+// suspectIsolation starts attachTimeout for a new primary that is overdue although it has applied its backlog. The
+// replicas cannot attach before that, so the time for which they have been disconnected proves nothing.
+func suspectIsolation(v View) (Decision, bool) {
+	if _, r, _ := v.primary(); !v.promotionOverdue() || !v.primaryUpToDate(r) || v.suspectsIsolation() || !assessConnections(v).dead {
+		return Decision{}, false
+	}
+	ha := v.HA.Clone()
+	ha.RestUntil, ha.RestCause = v.Now.Add(attachTimeout), causeIsolation
+	return Decision{
+		Reason: ReasonPromoting, Because: []string{"waiting for the replicas to connect to " + ha.Primary},
+		Persist: &ha, Available: Of(false), Progressing: true,
+	}, true
+}
+
+func (v View) suspectsIsolation() bool {
+	return v.HA.RestCause == causeIsolation && !v.HA.RestUntil.IsZero()
+}
+
+func assessConnections(v View) assessment {
+	p, r, live := v.primary()
+	all, running, _ := electable(v)
+	if !live || !r.reachable() || !opensSoon(v, all, running) {
+		return assessment{}
+	}
+	left, disconnected := len(v.HA.InSync), []Member(nil)
+	for _, m := range v.HA.InSync {
+		if _, sure := memberLost(v, r, m); m.Name == p.Name || !sure {
+			continue
+		}
+		left--
+		if disconnectedTooLong(v, r, m) {
+			disconnected = append(disconnected, m)
+		}
+	}
+	return assessment{
+		// A lowered minInSync takes effect next.
+		dead: left < min(v.HA.MinInSync, v.Spec.requiredCopies()) && len(disconnected) > 0,
+		why:  fmt.Sprintf("%s is running but cannot acknowledge writes: it has no replication connection from %s", p.Name, memberNames(disconnected)),
+	}
+}
+
+// disconnectedTooLong reports whether a running member has been disconnected from a running primary for too long.
+func disconnectedTooLong(v View, primary Report, m Member) bool {
+	i, _ := v.instance(m.Name)
+	r, _ := i.live()
+	s, running := r.Server.Get()
+	return running && couldConnect(primary, s) && s.ReceiverDown >= v.Spec.FailoverDelay
+}
