@@ -55,7 +55,7 @@ func TestFailedRequests(t *testing.T) {
 		{"database/sql", inGo()},
 		{"ping before each request", inGo("-validate")},
 		{"HikariCP", k.hikari("")},
-		{"HikariCP with aliveBypassWindowMs=0", k.hikari("-Dcom.zaxxer.hikari.aliveBypassWindowMs=0")},
+		{"HikariCP with aliveBypassWindowMs=-1", k.hikari("-Dcom.zaxxer.hikari.aliveBypassWindowMs=-1")},
 		{"database/sql without pauses", inGo("-pause", "0")},
 	} {
 		for _, through := range [][2]string{{"router", naming.Router(k.Name)}, {"-rw", naming.ServiceRW(k.Name)}} {

@@ -187,7 +187,10 @@ func drainEndsAtItsDeadline(w *world) {
 	w.hold(r.db, "BEGIN", "INSERT INTO ledger VALUES (-62)")
 	w.hold(r.db, "CREATE TABLE read_locked (id INT PRIMARY KEY)", "LOCK TABLES read_locked READ")
 	w.hold(r.db, "XA START 'left'", "INSERT INTO ledger VALUES (-63)", "XA END 'left'", "XA PREPARE 'left'")
+	expired := func() int { return strings.Count(w.instances[w.ha.primary].logText(), `"finished":false`) }
+	before := expired()
 	w.closeGently()
+	w.eventually("the drain has ended at its deadline", func() bool { return expired() > before })
 	w.openAll()
 	w.connect(w.ha.primary).exec("XA COMMIT 'left'")
 	w.equal()
