@@ -815,7 +815,8 @@ spec:
                     description: |-
                       maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
                       10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
-                      the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+                      the primary delays each commit by up to 250 ms. A failover still waits for a slower replica if that one is needed as
+                      the second copy. By default there is no bound, and commits are never delayed.
                     type: string
                     x-kubernetes-validations:
                     - message: maxCatchUpTime must be between 2s and 10m, for example
@@ -3604,7 +3605,7 @@ spec:
                   timeout:
                     description: |-
                       timeout is how long writes may be paused for a switchover, from 1s to 10m. The default is 5s. After that the
-                      switchover is aborted and the old primary is reopened.
+                      switchover is aborted and the old primary is reopened. With a router, a value below 2s counts as 2s.
                     type: string
                     x-kubernetes-validations:
                     - message: timeout must be between 1s and 10m, for example 5s
@@ -4608,6 +4609,8 @@ spec:
                           timeout.
                         - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.
                         - Election: an election chose no primary. Postpones all automatic switchovers and the next election.
+                        - Isolation: the replicas could not reach a primary. The new primary is not replaced because of its backlog. If
+                          restUntil is set, it is replaced unless the replicas have connected by then.
 
                       An empty value applies all of these restrictions.
                     maxLength: 64

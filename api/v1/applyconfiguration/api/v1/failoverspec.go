@@ -19,7 +19,8 @@ type FailoverSpecApplyConfiguration struct {
 	Delay *metav1.Duration `json:"delay,omitempty"`
 	// maxCatchUpTime is the longest time that the best in-sync replica may need to apply what it has received, from 2s to
 	// 10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
-	// the primary delays each commit by up to 250 ms. By default there is no bound, and commits are never delayed.
+	// the primary delays each commit by up to 250 ms. A failover still waits for a slower replica if that one is needed as
+	// the second copy. By default there is no bound, and commits are never delayed.
 	MaxCatchUpTime *metav1.Duration `json:"maxCatchUpTime,omitempty"`
 }
 

@@ -47,6 +47,8 @@ type HAStatusApplyConfiguration struct {
 	// timeout.
 	// - Shutdown: a switchover from a terminating primary failed. Postpones all automatic switchovers.
 	// - Election: an election chose no primary. Postpones all automatic switchovers and the next election.
+	// - Isolation: the replicas could not reach a primary. The new primary is not replaced because of its backlog. If
+	// restUntil is set, it is replaced unless the replicas have connected by then.
 	//
 	// An empty value applies all of these restrictions.
 	RestCause *string `json:"restCause,omitempty"`

@@ -14,7 +14,7 @@ import (
 // SwitchoverSpec configures planned primary changes.
 type SwitchoverSpecApplyConfiguration struct {
 	// timeout is how long writes may be paused for a switchover, from 1s to 10m. The default is 5s. After that the
-	// switchover is aborted and the old primary is reopened.
+	// switchover is aborted and the old primary is reopened. With a router, a value below 2s counts as 2s.
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 }
 
