@@ -30,6 +30,7 @@ nav:
   - read-replicas.md
   - router.md
   - gitops.md
+  - platforms.md
 - Operate:
   - updates.md
   - upgrades.md
@@ -37,6 +38,7 @@ nav:
   - schema-changes.md
   - autopilot.md
   - advice.md
+  - indexes.md
 - Back up:
   - backup.md
   - restore.md
@@ -56,6 +58,12 @@ nav:
   - reference/api-versions.md
   - reference/conditions.md
   - reference/operations.md
+  - reference/updates.md
+  - reference/accounts.md
+  - reference/sites.md
+  - reference/autopilot.md
+  - reference/network.md
+  - reference/olm.md
   - reference/events.md
   - reference/metrics.md
   - reference/config.md
