@@ -32,7 +32,8 @@ const (
 	ConditionDurable ConditionType = "Durable"
 	// ConditionCatchUpBounded indicates whether a replica could take over within spec.failover.maxCatchUpTime. It is
 	// absent if that field is not set, and does not affect Ready.
-	//   - True: an in-sync replica is within the bound, or was a few seconds ago. Reason WithinBound.
+	//   - True: an in-sync replica is within the bound, or has needed up to twice as long for a few seconds. Reason
+	//     WithinBound.
 	//   - False: none is (ReplicasBehind, LongTransaction, ApplierStopped), the primary's pod must be restarted before it
 	//     can delay commits (RestartRequired), or the MySQL settings conflict with the field (InvalidSpec).
 	//   - Unknown: no in-sync replica reports an estimate. Reason NotMeasured.
@@ -247,11 +248,12 @@ const (
 	// ReasonWithinBound means that an in-sync replica can apply its backlog within spec.failover.maxCatchUpTime.
 	ReasonWithinBound Reason = "WithinBound"
 	// ReasonReplicasBehind means that every in-sync replica needs longer than spec.failover.maxCatchUpTime to apply its
-	// backlog. If this lasts although commits are delayed, give the instances more CPU or faster disks, or use fewer
-	// connections for writes.
+	// backlog. If this lasts although commits are delayed, check that the table in the message has a primary key.
+	// Otherwise give the instances more CPU or faster disks, or use fewer connections for writes.
 	ReasonReplicasBehind Reason = "ReplicasBehind"
 	// ReasonLongTransaction means that one transaction, DDL statement or lock holds up the replicas. Commits are not
-	// delayed, because that would not help. Split large changes into batches, and give every table a primary key.
+	// delayed, because that would not help. If the message names a lock, end the session that holds it. Otherwise wait,
+	// and in future split large changes into batches and give every table a primary key.
 	ReasonLongTransaction Reason = "LongTransaction"
 	// ReasonApplierStopped means that no in-sync replica applies transactions, because each is a donor for a backup or a
 	// clone, or has an error. Commits are not delayed, because that would not help. A third instance keeps applying during

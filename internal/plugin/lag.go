@@ -59,7 +59,7 @@ func (l liveCounts) lagNotice(c *mysqlv1.MySQLCluster) string {
 		}
 	}
 	if primary := haStatus(c).Primary; l.commitDelay[primary] > 0 {
-		lines = append(lines, fmt.Sprintf("%s delays commits by %s, so that a replica can catch up within spec.failover.maxCatchUpTime.",
+		lines = append(lines, fmt.Sprintf("%s delays commits by %s, so that a replica can catch up within spec.failover.maxCatchUpTime. Its log names the busiest table.",
 			primary, l.commitDelay[primary].Round(time.Microsecond)))
 	}
 	return strings.Join(lines, "\n")

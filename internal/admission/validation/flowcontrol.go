@@ -5,7 +5,9 @@ package validation
 import (
 	"time"
 
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
+	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
@@ -28,20 +30,36 @@ func ValidateFlowControl(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
 }
 
 const (
-	// defaultSwitchoverTimeout is the default of spec.switchover.timeout.
-	defaultSwitchoverTimeout = 5 * time.Second
+	// These are the defaults of spec.switchover.timeout and spec.replication.maxLag.
+	defaultSwitchoverTimeout, defaultMaxLag = 5 * time.Second, 10 * time.Second
+	// routedSwitchoverTimeout is the least spec.switchover.timeout that applies with a router.
+	routedSwitchoverTimeout = 2 * time.Second
 
 	warningCatchUpTime = "spec.failover.maxCatchUpTime: it exceeds spec.switchover.timeout (default 5s), so updates and node drains " +
 		"may wait for as long as the replicas cannot keep up; lower it, or raise that timeout"
+	warningCatchUpLag = "spec.failover.maxCatchUpTime: it exceeds spec.replication.maxLag (default 10s), so the replicas may serve no " +
+		"reads for as long as they cannot keep up; lower it, or raise maxLag"
+	warningCatchUpAlone  = "spec.failover.maxCatchUpTime: it has no effect with a single instance"
+	warningRoutedTimeout = "spec.switchover.timeout: with a router, 2s applies, because the sessions are drained first"
 )
 
-func warnOfCatchUpTime(s *mysqlv1.MySQLClusterSpec) string {
-	timeout := defaultSwitchoverTimeout
-	if s.Switchover.Timeout != nil {
-		timeout = s.Switchover.Timeout.Duration
+func flowControlWarnings(s *mysqlv1.MySQLClusterSpec) (warnings []string) {
+	timeout := ptr.Deref(s.Switchover.Timeout, metav1.Duration{Duration: defaultSwitchoverTimeout}).Duration
+	if s.Router != nil && timeout < routedSwitchoverTimeout {
+		timeout, warnings = routedSwitchoverTimeout, []string{warningRoutedTimeout}
 	}
-	if bound := s.Failover.MaxCatchUpTime; bound != nil && bound.Duration > timeout {
-		return warningCatchUpTime
+	bound := s.Failover.MaxCatchUpTime
+	if bound == nil {
+		return warnings
 	}
-	return ""
+	if replicasOf(s) == 1 {
+		return append(warnings, warningCatchUpAlone)
+	}
+	if bound.Duration > timeout {
+		warnings = append(warnings, warningCatchUpTime)
+	}
+	if bound.Duration > ptr.Deref(s.Replication.MaxLag, metav1.Duration{Duration: defaultMaxLag}).Duration {
+		warnings = append(warnings, warningCatchUpLag)
+	}
+	return warnings
 }

@@ -7,6 +7,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
 func TestCommitDelaySettingsConflictOnlyWithABound(t *testing.T) {
@@ -31,14 +33,27 @@ func TestCommitDelaySettingsConflictOnlyWithABound(t *testing.T) {
 	}
 }
 
-func TestBoundAboveTheSwitchoverTimeoutIsWarnedOf(t *testing.T) {
-	cluster := valid()
-	cluster.Spec.Failover.MaxCatchUpTime = duration(time.Minute)
-	if got := Warnings(cluster); !slices.Contains(got, warningCatchUpTime) {
-		t.Errorf("warnings = %q, want that of the timeout", got)
-	}
-	cluster.Spec.Switchover.Timeout = duration(time.Minute)
-	if got := Warnings(cluster); slices.Contains(got, warningCatchUpTime) {
-		t.Errorf("warnings = %q after the timeout was raised", got)
+func TestBoundIsComparedWithTheOtherLimits(t *testing.T) {
+	for name, test := range map[string]struct {
+		change func(*spec)
+		want   []string
+	}{
+		"defaults":        {func(*spec) {}, []string{warningCatchUpTime, warningCatchUpLag}},
+		"longer timeout":  {func(s *spec) { s.Switchover.Timeout = duration(time.Minute) }, []string{warningCatchUpLag}},
+		"longer lag":      {func(s *spec) { s.Replication.MaxLag = duration(time.Minute) }, []string{warningCatchUpTime}},
+		"single instance": {func(s *spec) { s.Replicas = new(int32(1)) }, []string{warningCatchUpAlone}},
+		"router": {func(s *spec) {
+			s.Router, s.Switchover.Timeout, s.Failover.MaxCatchUpTime = &mysqlv1.RouterSpec{}, duration(time.Second), duration(2*time.Second)
+		}, []string{warningRoutedTimeout}},
+	} {
+		cluster := valid()
+		cluster.Spec.Failover.MaxCatchUpTime = duration(time.Minute)
+		test.change(&cluster.Spec)
+		got := slices.DeleteFunc(Warnings(cluster), func(w string) bool {
+			return !strings.HasPrefix(w, "spec.failover") && !strings.HasPrefix(w, "spec.switchover")
+		})
+		if !slices.Equal(got, test.want) {
+			t.Errorf("%s: warnings = %q, want %q", name, got, test.want)
+		}
 	}
 }

@@ -33,13 +33,13 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	for _, warning := range []string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
 		warnOfRowLimit(&c.Spec), warnOfSortBuffer(&c.Spec), warnOfThreadCache(&c.Spec),
-		warnOfGuardUsers(&c.Spec), warnOfCatchUpTime(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
 	} {
 		if warning != "" {
 			out = append(out, warning)
 		}
 	}
-	return slices.Concat(out, variableWarnings(&c.Spec), clusterBackupWarnings(c))
+	return slices.Concat(out, flowControlWarnings(&c.Spec), variableWarnings(&c.Spec), clusterBackupWarnings(c))
 }
 
 // NewWarnings returns the warnings that an update introduces, so that an accepted risk is not repeated. Invalid backup

@@ -116,13 +116,15 @@ func (c *convergence) notePrimary() {
 
 // noteBlockedSwitchover reports why a primary that should be replaced by a switchover is still the primary.
 func (c *convergence) noteBlockedSwitchover() {
+	if !leaving(c.primary, c.report) {
+		return
+	}
 	reason := ReasonSwitchoverGivenUp
 	if c.primary.FenceWanted {
 		reason = ReasonFenceRefused
 	}
 	targets, enough := autoSwitchoverTargets(c.v, c.report)
 	switch {
-	case !leaving(c.primary, c.report):
 	case enough && len(targets) == 0:
 		c.notef(reason, "%s but remains the primary for now: the replicas have a large apply backlog", whyAutoSwitchover(c.primary))
 	case !enough:

@@ -40,8 +40,7 @@ func (v View) suspectsIsolation() bool {
 
 func assessConnections(v View) assessment {
 	p, r, live := v.primary()
-	all, running, _ := electable(v)
-	if !live || !r.reachable() || !opensSoon(v, all, running) {
+	if !live || !r.reachable() {
 		return assessment{}
 	}
 	left, disconnected := len(v.HA.InSync), []Member(nil)
@@ -54,9 +53,12 @@ func assessConnections(v View) assessment {
 			disconnected = append(disconnected, m)
 		}
 	}
+	if left >= min(v.HA.MinInSync, v.Spec.requiredCopies()) || len(disconnected) == 0 { // a lowered minInSync takes effect next
+		return assessment{}
+	}
+	all, running, _ := electable(v)
 	return assessment{
-		// A lowered minInSync takes effect next.
-		dead: left < min(v.HA.MinInSync, v.Spec.requiredCopies()) && len(disconnected) > 0,
+		dead: opensSoon(v, all, running),
 		why:  fmt.Sprintf("%s is running but cannot acknowledge writes: it has no replication connection from %s", p.Name, memberNames(disconnected)),
 	}
 }

@@ -29,8 +29,11 @@ func beginSwitchover(v View) (Decision, bool) {
 	if req, asked := v.promotionRequest(); asked {
 		return answerRequest(v, req), true
 	}
+	if !needsAutoSwitchover(p, r) || v.inSwitchoverCooldown(p, r) {
+		return Decision{}, false
+	}
 	targets, enough := autoSwitchoverTargets(v, r)
-	if !enough || !hasWarmTarget(p, r, targets) || !needsAutoSwitchover(p, r) || v.inSwitchoverCooldown(p, r) {
+	if !enough || !hasWarmTarget(p, r, targets) {
 		return Decision{}, false
 	}
 	return startSwitchover(v, targets[0].Name, whyAutoSwitchover(p)), true
@@ -158,7 +161,7 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 	targets, refused = eligibleReplicas(v, primary)
 	targets = slices.DeleteFunc(targets, func(i Instance) bool {
 		if i.farBehind(v.switchoverLimit()) {
-			refused[i.Name] = i.Name + " has a large apply backlog, which clients would have to wait for"
+			refused[i.Name] = i.Name + " has a large apply backlog, which clients would have to wait for; let it catch up, or raise spec.switchover.timeout"
 		}
 		return refused[i.Name] != ""
 	})

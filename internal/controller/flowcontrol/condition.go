@@ -18,9 +18,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 )
 
-// tolerance is how long the bound may be exceeded before the condition changes. The primary needs a few seconds to
-// adapt to a rise of the load, and each change of the condition is a status write.
-const tolerance = 5 * time.Second
+// The bound may be exceeded for tolerance, up to toleratedFactor times, before the condition changes. The primary needs
+// a few seconds to adapt to a rise of the load, and each change of the condition is a status write.
+const (
+	tolerance       = 5 * time.Second
+	toleratedFactor = 2
+)
 
 // boundOf returns the bound that the instances must enforce, or 0.
 func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
@@ -90,7 +93,10 @@ func whyBehind(replicas []*wire.Snapshot) (mysqlv1.Reason, string) {
 	return mysqlv1.ReasonReplicasBehind, "the best one " + cmp.Or(best.GetCause(), "applies many transactions")
 }
 
-// isExcess reports whether a condition says that the measured time is above the bound.
-func isExcess(c kube.Condition) bool {
-	return slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonReplicasBehind, mysqlv1.ReasonLongTransaction, mysqlv1.ReasonApplierStopped}, c.Reason)
+// mayPass reports whether a condition is due to a missing measurement or a small excess.
+func mayPass(c kube.Condition, cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) bool {
+	if !slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonReplicasBehind, mysqlv1.ReasonLongTransaction, mysqlv1.ReasonApplierStopped}, c.Reason) {
+		return c.Status == metav1.ConditionUnknown
+	}
+	return measuredReplicas(*cluster.Status.HA, reports)[0].GetCatchUp().Time() <= toleratedFactor*boundOf(cluster)
 }

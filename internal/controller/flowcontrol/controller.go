@@ -137,15 +137,15 @@ func mayChange(cluster *mysqlv1.MySQLCluster) bool {
 	return cluster.Annotations[naming.AnnotationPaused] != "true" && len(validation.Validate(cluster)) == 0
 }
 
-// report writes the condition. A True one stays for a moment when the replicas fall behind or stop reporting, as they
-// do while a new leader connects to them.
+// report writes the condition. A True one stays for a moment when the replicas fall slightly behind or stop reporting,
+// as they do while a new leader connects to them.
 func (r *Reconciler) report(ctx context.Context, cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) error {
 	key, now := client.ObjectKeyFromObject(cluster), r.Clock.Now()
 	stored := meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionCatchUpBounded))
 	var next *metav1.Condition
 	if cluster.Spec.Failover.MaxCatchUpTime != nil {
 		c := conditionOf(cluster, reports)
-		if (isExcess(c) || c.Status == metav1.ConditionUnknown) && stored != nil && stored.Status == metav1.ConditionTrue {
+		if mayPass(c, cluster, reports) && stored != nil && stored.Status == metav1.ConditionTrue {
 			first, _ := r.doubted.LoadOrStore(key, now)
 			if since, _ := first.(time.Time); now.Sub(since) < tolerance {
 				return nil

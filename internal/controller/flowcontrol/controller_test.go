@@ -166,7 +166,7 @@ func TestConditionNamesWhyTheBoundIsExceeded(t *testing.T) {
 		text       string
 	}{
 		mysqlv1.ReasonReplicasBehind:  {donor, &wire.CatchUp{Milliseconds: 9000, Cause: "applies many transactions, most on `a`.`b`"}, "`a`.`b`"},
-		mysqlv1.ReasonLongTransaction: {nil, &wire.CatchUp{Milliseconds: 9000, StalledMilliseconds: 9000, Cause: "runs a long statement: DROP"}, "DROP"},
+		mysqlv1.ReasonLongTransaction: {nil, &wire.CatchUp{Milliseconds: 3000, StalledMilliseconds: 3000, Cause: "runs a long statement: DROP"}, "DROP"},
 		mysqlv1.ReasonApplierStopped:  {donor, nil, "backup"},
 		mysqlv1.ReasonNotMeasured:     {nil, nil, ""},
 	} {
@@ -179,6 +179,13 @@ func TestConditionNamesWhyTheBoundIsExceeded(t *testing.T) {
 			f.reconcile(reason, test.text)
 		})
 	}
+}
+
+func TestLargeExcessIsReportedAtOnce(t *testing.T) {
+	f := newFixture(t)
+	f.reconcile(mysqlv1.ReasonWithinBound, "")
+	f.reports["db-1"].CatchUp, f.reports["db-2"].CatchUp = &wire.CatchUp{Milliseconds: 4100}, &wire.CatchUp{Milliseconds: 60000}
+	f.reconcile(mysqlv1.ReasonReplicasBehind, "")
 }
 
 func TestBrokenReplicaWithASmallBacklogIsNotWithinTheBound(t *testing.T) {

@@ -73,11 +73,11 @@ func (t *tally) add(seen []table) {
 
 // cause returns wire.CatchUp.Cause.
 func cause(estimate *wire.CatchUp, w work, busiest table) string {
-	long := estimate.InLongTransaction()
+	stalled, long := estimate.IsStalled(), estimate.InLongTransaction()
 	switch {
-	case long && w.waitsForLock && len(w.oldest) > 0:
+	case stalled && w.waitsForLock && len(w.oldest) > 0:
 		return "waits for a session that has locked " + statements.Printable(w.oldest[0].name)
-	case long && w.statement != "":
+	case stalled && w.statement != "":
 		return "runs a long statement: " + statements.Normalize(w.statement)
 	case long && len(w.oldest) > 0:
 		return "applies a long transaction on " + suspect(w.oldest).String()

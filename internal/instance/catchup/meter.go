@@ -33,6 +33,8 @@ type Meter struct {
 	steps []step
 	// keptUpWith is the rate at which the applier last kept up.
 	keptUpWith float64
+	// usual is the latest rate of the steps without a long transaction, or 0.
+	usual float64
 }
 
 type step struct {
@@ -48,10 +50,18 @@ func (m *Meter) Observe(r Reading) *wire.CatchUp {
 		return &wire.CatchUp{}
 	}
 	rate, stalled := m.rate(r.Backlog), r.At.Sub(m.last.At)
-	left := stalled + time.Duration(float64(r.Backlog)/rate*float64(time.Second))
 	return &wire.CatchUp{
-		Milliseconds: left.Milliseconds(), Rate: rate, StalledMilliseconds: stalled.Milliseconds(), ApplierStopped: !r.Applying,
+		Milliseconds: (stalled + timeFor(r.Backlog, rate)).Milliseconds(), Rate: rate, ApplierStopped: !r.Applying,
+		StalledMilliseconds: stalled.Milliseconds(), EarlierMilliseconds: timeFor(m.last.Backlog, m.usual).Milliseconds(),
 	}
+}
+
+// timeFor returns 0 for an unknown rate.
+func timeFor(transactions int64, rate float64) time.Duration {
+	if rate == 0 {
+		return 0
+	}
+	return time.Duration(float64(transactions) / rate * float64(time.Second))
 }
 
 func (m *Meter) record(r Reading) {
@@ -69,6 +79,9 @@ func (m *Meter) record(r Reading) {
 		m.steps = slices.DeleteFunc(m.steps, func(old step) bool { return old.took > longWindow })
 		m.steps = append(m.steps, s)
 		m.steps, m.last = m.newest(func(sum step) bool { return sum.took >= longWindow }), r
+		if short := slices.DeleteFunc(slices.Clone(m.steps), func(s step) bool { return s.took >= wire.LongTransaction }); len(short) > 0 {
+			m.usual = total(short).rate()
+		}
 	}
 }
 

@@ -72,6 +72,29 @@ func TestEstimateGrowsDuringALongTransactionAndForgetsIt(t *testing.T) {
 	}
 }
 
+func TestPauseOfAnOverloadedApplierIsNoLongTransaction(t *testing.T) {
+	a := newApplier()
+	a.run(10*time.Second, 50, 1) // a backlog of eight minutes
+	for range 3 {
+		if got := a.run(10*time.Second, 5, 0); got.InLongTransaction() {
+			t.Errorf("estimate = %v, want no long transaction", got)
+		}
+		a.run(pass, 5, 6)
+	}
+	if got := a.run(time.Hour, 5, 0); !got.InLongTransaction() {
+		t.Errorf("estimate = %v, want a long transaction once it exceeds the earlier backlog", got)
+	}
+}
+
+func TestSecondLongTransactionIsNoOverload(t *testing.T) {
+	a := newApplier()
+	a.run(time.Minute, 20, 0)
+	a.run(pass, 20, 1)
+	if got := a.run(3*time.Second, 20, 0); !got.InLongTransaction() {
+		t.Errorf("estimate = %v, want a long transaction", got)
+	}
+}
+
 func TestEstimateOfASeriesOfLongTransactionsCountsEach(t *testing.T) {
 	a := newApplier()
 	a.run(pass, 12, 0)

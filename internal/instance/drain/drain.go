@@ -54,7 +54,7 @@ func Start(ctx context.Context, db *mysql.Server, routers *Routers, log logr.Log
 			log.Error(err, "Failed to drain the router's sessions")
 			return
 		}
-		log.Info("Drained the router's sessions", "closed", len(d.killed), "finished", finished, "took", time.Since(began).String())
+		log.Info("Drained the router's sessions", "closed", len(d.killed), "expired", !finished, "took", time.Since(began).String())
 	}()
 	return d
 }

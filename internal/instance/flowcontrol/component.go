@@ -24,6 +24,9 @@ import (
 // use up the connections that are reserved for the manager and the replicas.
 const queryTimeout = time.Minute
 
+// logInterval is the time between two log entries while commits are delayed.
+const logInterval = 30 * time.Second
+
 // New returns the component, its gRPC service and its metric.
 func New(paths layout.Paths) component.Registration {
 	t := &throttle{service: newService(filepath.Join(paths.Run, boundFile)), gauge: prometheus.NewGauge(prometheus.GaugeOpts{
@@ -49,6 +52,8 @@ type throttle struct {
 	db       *sql.DB
 	replicas *replicas
 	state    state
+	// logged is when the delay was last logged.
+	logged time.Time
 }
 
 // Run implements component.Component.
@@ -103,8 +108,9 @@ func (t *throttle) step(ctx context.Context, env component.Env, bound time.Durat
 	if bound > 0 && snapshot.AcceptsWrites() {
 		next, err = t.decide(ctx, snapshot, bound)
 	}
-	if (next.delay > 0) != (t.state.delay > 0) {
-		env.Log.V(1).Info("Changing whether commits are delayed", "delay", next.delay.String())
+	if next.delay > 0 && next.replica.GetCause() != "" && time.Since(t.logged) >= logInterval {
+		t.logged = time.Now()
+		env.Log.Info("Delaying commits", "delay", next.delay.String(), "catchUp", next.replica.Time().String(), naming.LogReason, "the best replica "+next.replica.GetCause())
 	}
 	t.state = next
 	return errors.Join(err, t.apply(ctx))

@@ -53,6 +53,8 @@ type state struct {
 	committed int64
 	// tooFast is true if the writers clearly exceeded their rate in the previous step.
 	tooFast bool
+	// replica is the estimate that the delay was chosen for.
+	replica *wire.CatchUp
 }
 
 // next returns the state that follows. It aims at half the bound, which leaves room for changes of the load.
@@ -75,7 +77,7 @@ func (s state) next(in input) state {
 	share := 1 + float64(target-best.Time())/float64(target)
 	allowed := best.GetRate() * max(share, leastShare)
 	factor := float64(in.committed-s.committed) / elapsed.Seconds() / allowed
-	next := state{since: in.now, committed: in.committed, tooFast: factor > clearExcess}
+	next := state{since: in.now, committed: in.committed, tooFast: factor > clearExcess, replica: best}
 	delay := time.Duration(float64(s.delay+seed)*s.gain(factor)) - seed
 	next.delay = min(max(delay, 0), maxDelay).Truncate(time.Microsecond)
 	return next

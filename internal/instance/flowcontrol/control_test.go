@@ -108,6 +108,9 @@ func TestDelayEndsWhenItCannotHelp(t *testing.T) {
 					t.Fatalf("%+v, want a delay", s)
 				}
 				change(m, true)
+				if m.replicas[0].stalled {
+					m.run(m.bound / 2) // the backlog that the replica already had
+				}
 				wantNoDelayAfter(t, m, 3*time.Second)
 				change(m, false)
 				if s := m.run(90*time.Second + m.settling()); s.rate < 0.9*leastShare*500 {
@@ -132,6 +135,19 @@ func TestDelayIsCapped(t *testing.T) {
 	m := newModel(2*time.Second, 500, 100*time.Millisecond, 100)
 	if s := m.run(20 * time.Second); s.longest != maxDelay || s.ending != maxDelay {
 		t.Errorf("%+v, want a delay of %s", s, maxDelay)
+	}
+}
+
+func TestDelayStaysWhileAnOverloadedApplierPauses(t *testing.T) {
+	m := newModel(2*time.Second, 8, 10*time.Millisecond, 5)
+	m.run(m.settling())
+	for range 5 {
+		m.replicas[0].stalled = true
+		if s := m.run(8 * time.Second); s.ending != maxDelay {
+			t.Errorf("%+v, want a delay of %s", s, maxDelay)
+		}
+		m.replicas[0].stalled = false
+		m.run(time.Second)
 	}
 }
 

@@ -187,7 +187,7 @@ func drainEndsAtItsDeadline(w *world) {
 	w.hold(r.db, "BEGIN", "INSERT INTO ledger VALUES (-62)")
 	w.hold(r.db, "CREATE TABLE read_locked (id INT PRIMARY KEY)", "LOCK TABLES read_locked READ")
 	w.hold(r.db, "XA START 'left'", "INSERT INTO ledger VALUES (-63)", "XA END 'left'", "XA PREPARE 'left'")
-	expired := func() int { return strings.Count(w.instances[w.ha.primary].logText(), `"finished":false`) }
+	expired := func() int { return strings.Count(w.instances[w.ha.primary].logText(), `"expired":true`) }
 	before := expired()
 	w.closeGently()
 	w.eventually("the drain has ended at its deadline", func() bool { return expired() > before })

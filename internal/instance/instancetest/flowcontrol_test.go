@@ -125,6 +125,7 @@ func commitsAreDelayedWhileThatHelps(w *world) {
 	w.setCommitDelay(slow, "db-1", "db-2")
 	stop := w.updateHotRow()
 	w.awaitDelay()
+	w.eventually("the primary logs the busy table", func() bool { return w.instances[w.ha.primary].logged("`hot`") })
 
 	_, release1 := w.connect("db-1").hold("SELECT * FROM hot FOR SHARE")
 	_, release2 := w.connect("db-2").hold("SELECT * FROM hot FOR SHARE")

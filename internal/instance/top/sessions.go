@@ -38,6 +38,7 @@ const (
 
 	threadConnection = "thread/sql/one_connection"
 	threadEvent      = "thread/sql/event_worker"
+	threadWorker     = "thread/sql/replica_worker"
 )
 
 // thread is a row of sessionsQuery.
@@ -137,7 +138,8 @@ func addLimits(ctx context.Context, db resultset.Querier, s *activity.Snapshot) 
 	return nil
 }
 
-// queues groups the waiting sessions by the session at the end of their chain of waits.
+// queues groups the waiting sessions by the session at the end of their chain of waits. It omits applier workers that
+// wait for each other, which is their normal work.
 func queues(waits map[uint64]wait, threads map[uint64]thread) []activity.Queue {
 	byRoot := map[uint64]activity.Queue{}
 	for waiting := range waits {
@@ -148,6 +150,9 @@ func queues(waits map[uint64]wait, threads map[uint64]thread) []activity.Queue {
 				break
 			}
 			root = w.blocking
+		}
+		if threads[waiting].kind == threadWorker && threads[root].kind == threadWorker {
+			continue
 		}
 		q := byRoot[root]
 		byRoot[root] = activity.Queue{Root: threads[root].Session, Waiting: q.Waiting + 1, Seconds: max(q.Seconds, threads[waiting].Seconds)}

@@ -154,6 +154,16 @@ func TestReplicationOfAnyUserIsProtected(t *testing.T) {
 	}
 }
 
+func TestApplierWorkersQueueOnlyBehindOtherSessions(t *testing.T) {
+	threads := map[uint64]thread{1: {kind: threadWorker}, 2: {kind: threadWorker}, 3: {kind: threadConnection}}
+	if got := queues(map[uint64]wait{2: {blocking: 1}}, threads); len(got) != 0 {
+		t.Errorf("queues = %+v for workers that wait for each other", got)
+	}
+	if got := queues(map[uint64]wait{2: {blocking: 1}, 1: {blocking: 3}}, threads); len(got) != 1 || got[0].Waiting != 2 {
+		t.Errorf("queues = %+v, want both workers behind the client", got)
+	}
+}
+
 func TestDeadlockIgnoresHeadingsInLiterals(t *testing.T) {
 	transaction := func(n int, statement, table string) string {
 		return fmt.Sprintf("\n*** (%[1]d) TRANSACTION:\nx\nMySQL thread id 9, x\n%s\n*** (%[1]d) WAITING FOR THIS LOCK TO BE GRANTED:\n"+

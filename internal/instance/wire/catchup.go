@@ -4,13 +4,19 @@ package wire
 
 import "time"
 
-// longTransaction is how long an applier must commit nothing before a single transaction counts as the cause.
-const longTransaction = 2 * time.Second
+// LongTransaction is how long an applier must commit nothing before a single transaction can count as the cause.
+const LongTransaction = 2 * time.Second
 
 // Time returns the estimated catch-up time.
 func (x *CatchUp) Time() time.Duration { return time.Duration(x.GetMilliseconds()) * time.Millisecond }
 
-// InLongTransaction reports whether one transaction or statement holds up the applier.
+// IsStalled reports whether the applier has committed nothing for LongTransaction.
+func (x *CatchUp) IsStalled() bool {
+	return x.GetStalledMilliseconds() >= LongTransaction.Milliseconds()
+}
+
+// InLongTransaction reports whether one transaction or statement is the main cause of the backlog. An overloaded
+// applier also commits nothing for seconds, but the backlog that it already had takes longer.
 func (x *CatchUp) InLongTransaction() bool {
-	return x.GetStalledMilliseconds() >= longTransaction.Milliseconds()
+	return x.IsStalled() && x.GetStalledMilliseconds() >= x.GetEarlierMilliseconds()
 }

@@ -1282,9 +1282,12 @@ type CatchUp struct {
 	ApplierStopped      bool                   `protobuf:"varint,4,opt,name=applier_stopped,json=applierStopped,proto3" json:"applier_stopped,omitempty"`                // only with a backlog
 	// cause says what a lagging applier is doing, without literals, such as "applies many transactions on `a`.`b`". It is
 	// empty if that is unknown.
-	Cause         string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Cause string `protobuf:"bytes,5,opt,name=cause,proto3" json:"cause,omitempty"`
+	// earlier_milliseconds is the time for the backlog that had built up before the applier last committed, at its speed
+	// without long transactions.
+	EarlierMilliseconds int64 `protobuf:"varint,6,opt,name=earlier_milliseconds,json=earlierMilliseconds,proto3" json:"earlier_milliseconds,omitempty"`
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
 }
 
 func (x *CatchUp) Reset() {
@@ -1350,6 +1353,13 @@ func (x *CatchUp) GetCause() string {
 		return x.Cause
 	}
 	return ""
+}
+
+func (x *CatchUp) GetEarlierMilliseconds() int64 {
+	if x != nil {
+		return x.EarlierMilliseconds
+	}
+	return 0
 }
 
 // ServerCertificate is an instance's use of the certificate from spec.tls.secretRef.
@@ -2819,13 +2829,14 @@ const file_wire_proto_rawDesc = "" +
 	"\bcatch_up\x18) \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x12>\n" +
 	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01B\t\n" +
 	"\a_errantB\x1c\n" +
-	"\x1a_max_catch_up_milliseconds\"\xb3\x01\n" +
+	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
 	"\aCatchUp\x12\"\n" +
 	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x12\n" +
 	"\x04rate\x18\x02 \x01(\x01R\x04rate\x121\n" +
 	"\x14stalled_milliseconds\x18\x03 \x01(\x03R\x13stalledMilliseconds\x12'\n" +
 	"\x0fapplier_stopped\x18\x04 \x01(\bR\x0eapplierStopped\x12\x14\n" +
-	"\x05cause\x18\x05 \x01(\tR\x05cause\"k\n" +
+	"\x05cause\x18\x05 \x01(\tR\x05cause\x121\n" +
+	"\x14earlier_milliseconds\x18\x06 \x01(\x03R\x13earlierMilliseconds\"k\n" +
 	"\x11ServerCertificate\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\tR\brevision\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\tR\vfingerprint\x12\x18\n" +
