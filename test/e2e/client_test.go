@@ -21,6 +21,7 @@ import (
 type app struct {
 	framework.Container
 	cluster   string
+	loadHost  string        // where the ledger writes; empty for -rw
 	threshold time.Duration // maximum write gap; see within
 }
 

@@ -123,6 +123,18 @@ func (l loaded) only(t *testing.T, activity string, clients int) loaded {
 	return l
 }
 
+// throughRouter adds a router, and returns the cluster with a ledger and a workload that connect through it.
+func (l loaded) throughRouter(t *testing.T) loaded {
+	t.Helper()
+	changeSpec(t, l.c, func(s *mysqlv1.MySQLClusterSpec) { s.Router = framework.Router() })
+	hasRouters(t, l.c, 2, heavyTimeout)
+	l.c = ready(t, l.c, heavyTimeout)
+	host := naming.ServiceHost(l.c.Namespace, naming.Router(l.c.Name))
+	routed{l.app, host, "VERIFY_IDENTITY"}.reaches(t, naming.PortRouterWrites, l.c.Status.HA.Primary)
+	l.app.loadHost, l.workload = host, workload{l.workload.With("-host", host)}
+	return l
+}
+
 // run runs a subtest on the healthy cluster. An incident fails it, and ends the parent test too.
 func (l loaded) run(t *testing.T, name string, subtest func(*testing.T)) {
 	t.Helper()

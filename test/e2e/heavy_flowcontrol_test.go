@@ -7,17 +7,23 @@ package e2e
 import (
 	"errors"
 	"fmt"
+	"regexp"
+	"strings"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
 // Each case begins with slowed replicas and a primary that delays its commits. The guard fails the test on a failover
 // that no case has caused.
 func TestHeavyFlowControl(t *testing.T) {
-	l := createLoaded(t, manifest(t, namespace(t), "heavy"))
+	l := createLoaded(t, manifest(t, namespace(t), "heavy")).throughRouter(t)
 	must(t, env.BoundCatchUp(t.Context(), l.c, catchUpBound))
 	l.underLoad(t, func(load *framework.Load) {
 		for _, step := range []struct {
@@ -27,7 +33,7 @@ func TestHeavyFlowControl(t *testing.T) {
 			{"the delay causes no failover", staysPrimaryWhileDelaying},
 			{"the delay ends without an operator", delayEndsWithoutOperator},
 			{"the delay ends after a replica is killed", delayEndsWithRestartedReplica},
-			{"a switchover leaves no delay", switchoverEndsDelay},
+			{"a switchover drains the router and leaves no delay", switchoverEndsDelay},
 			{"a failover leaves no delay", l.failoverEndsDelay},
 		} {
 			passed := t.Run(step.name, func(t *testing.T) {
@@ -86,9 +92,29 @@ func delayEndsWithRestartedReplica(t *testing.T, c *mysqlv1.MySQLCluster, _ func
 
 // The request is repeated, because it is refused while the replicas apply the workload's DDL or large transactions.
 func switchoverEndsDelay(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+	began := metav1.Now()
 	eventually(t, 4*time.Minute, func() error { return env.Promote(guarded(t), c, aReplica(c)) })
 	replaced(t, c)
+	expectDrain(t, c, began)
 	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+}
+
+// expectDrain checks that the former primary's last drain closed sessions. Long transactions may make it expire.
+func expectDrain(t *testing.T, c *mysqlv1.MySQLCluster, since metav1.Time) {
+	t.Helper()
+	options := &corev1.PodLogOptions{Container: naming.ContainerMySQL, SinceTime: &since}
+	log, err := env.Core.CoreV1().Pods(c.Namespace).GetLogs(c.Status.HA.Primary, options).DoRaw(t.Context())
+	must(t, err)
+	var last string
+	for line := range strings.Lines(string(log)) {
+		if strings.Contains(line, "the router's sessions") {
+			last = strings.TrimSpace(line)
+			t.Log(last)
+		}
+	}
+	if !regexp.MustCompile(`"closed": ?[1-9]`).MatchString(last) {
+		t.Errorf("%s closed no session of the router before the switchover; its last drain logged %q", c.Status.HA.Primary, last)
+	}
 }
 
 // Only mysqld is killed, so its manager still knows the delay that it had set.

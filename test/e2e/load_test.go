@@ -5,6 +5,7 @@
 package e2e
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"testing"
@@ -32,7 +33,8 @@ func (a app) report(t *testing.T, during func(*framework.Load), how ...string) l
 
 func (a app) load(t *testing.T, how ...string) *framework.Load {
 	t.Helper()
-	load, err := env.Load(t.Context(), a.Container, append(how, "-host", naming.ServiceHost(a.Namespace, naming.ServiceRW(a.cluster)))...)
+	host := cmp.Or(a.loadHost, naming.ServiceHost(a.Namespace, naming.ServiceRW(a.cluster)))
+	load, err := env.Load(t.Context(), a.Container, append(how, "-host", host)...)
 	must(t, err)
 	return load
 }
