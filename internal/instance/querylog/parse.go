@@ -121,8 +121,22 @@ func number(text string) any {
 	return text
 }
 
-// maxOwnThreads bounds generalParser.own. A connection that is killed logs no Quit.
-const maxOwnThreads = 1000
+// threadSet is a sparse bitmap of thread IDs. A killed connection logs no Quit and looks like an idle one, so it must
+// stay in the set. With one bit for each, a million consecutive ones take less than 1 MiB.
+type threadSet map[uint64]uint64
+
+const wordBits = 64
+
+func (s threadSet) has(id uint64) bool { return s[id/wordBits]&(1<<(id%wordBits)) != 0 }
+
+func (s threadSet) add(id uint64) { s[id/wordBits] |= 1 << (id % wordBits) }
+
+func (s threadSet) remove(id uint64) {
+	s[id/wordBits] &^= 1 << (id % wordBits)
+	if s[id/wordBits] == 0 {
+		delete(s, id/wordBits)
+	}
+}
 
 // generalParser reads the general query log.
 type generalParser struct {
@@ -130,7 +144,7 @@ type generalParser struct {
 	pending *entry
 	// own holds the connections of the operator's accounts. Only the Connect entry names the account. The manager's
 	// sessions set sql_log_off, so those that connected before the log was enabled write nothing.
-	own map[string]bool
+	own threadSet
 }
 
 func (p *generalParser) line(text string) {
@@ -147,18 +161,16 @@ func (p *generalParser) line(text string) {
 }
 
 func (p *generalParser) begin(at, thread, command, argument string) {
+	id, _ := strconv.ParseUint(thread, 10, 64) // generalStart matches only digits
 	if command == "Connect" {
-		if len(p.own) >= maxOwnThreads {
-			clear(p.own)
-		}
-		delete(p.own, thread) // thread IDs start again with each mysqld
+		p.own.remove(id) // thread IDs start again with each mysqld
 		if user, _, _ := strings.Cut(argument, "@"); isOwn(user) {
-			p.own[thread] = true
+			p.own.add(id)
 		}
 	}
-	p.pending = &entry{values: []any{"logged_at", at, "thread", number(thread), "command", command}, statement: argument, own: p.own[thread]}
+	p.pending = &entry{values: []any{"logged_at", at, "thread", number(thread), "command", command}, statement: argument, own: p.own.has(id)}
 	if command == "Quit" {
-		delete(p.own, thread)
+		p.own.remove(id)
 	}
 }
 

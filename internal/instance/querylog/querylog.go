@@ -25,7 +25,7 @@ type forwarder struct{ paths layout.Paths }
 func (f forwarder) Run(ctx context.Context, env component.Env) error {
 	slow, general := env.Log.WithName("slow"), env.Log.WithName("general")
 	slowTail := newTail(f.paths.SlowLog(), &slowParser{log: slow}, slow)
-	generalTail := newTail(f.paths.GeneralLog(), &generalParser{log: general, own: map[string]bool{}}, general)
+	generalTail := newTail(f.paths.GeneralLog(), &generalParser{log: general, own: threadSet{}}, general)
 	ticker := time.NewTicker(interval)
 	defer ticker.Stop()
 	for ctx.Err() == nil {
