@@ -140,7 +140,8 @@ func (c *convergence) noteBlockedSwitchover() {
 func (c *convergence) noteBlockingMembers() {
 	for _, m := range without(c.v.HA.InSync, c.primary.member()) {
 		i, _ := c.v.instance(m.Name)
-		if why, sure := memberLost(c.v, c.report, m); sure && !mayRemove(c.v, m) && !acknowledges(i, m) {
+		stays := !mayRemove(c.v, m) || c.report.reachable() && c.v.mayReplaceIsolated(c.report, m)
+		if why, sure := memberLost(c.v, c.report, m); sure && stays && !acknowledges(i, m) {
 			c.notef(ReasonTooFewInSync, "%s; writes are blocked because at least %d instances must hold each write", why, c.v.HA.MinInSync)
 		}
 	}

@@ -4,6 +4,7 @@ package planner
 
 import (
 	"fmt"
+	"slices"
 	"time"
 )
 
@@ -69,4 +70,27 @@ func disconnectedTooLong(v View, primary Report, m Member) bool {
 	r, _ := i.live()
 	s, running := r.Server.Get()
 	return running && couldConnect(primary, s) && s.ReceiverDown >= v.Spec.FailoverDelay
+}
+
+// mayReplaceIsolated reports whether a disconnected member must stay in the in-sync set for an election that a cooldown
+// or failover.delay postpones. Its removal would release no commit, because too few others are connected. If it has
+// received the most, it could then neither be elected nor replicate from the winner.
+func (v View) mayReplaceIsolated(primary Report, m Member) bool {
+	if !slices.Contains(v.HA.InSync, m) || !v.isDisconnected(m) || unelectable(v, m) != "" {
+		return false
+	}
+	copies := 0
+	for _, o := range v.HA.InSync {
+		if _, lost := memberLost(v, primary, o); o.Name == v.HA.Primary || !lost && !v.isDisconnected(o) {
+			copies++
+		}
+	}
+	return copies < v.HA.MinInSync
+}
+
+func (v View) isDisconnected(m Member) bool {
+	i, _ := v.instance(m.Name)
+	r, _ := i.live()
+	s, _ := r.Server.Get()
+	return s.ReceiverDown > 0
 }

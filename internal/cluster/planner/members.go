@@ -20,7 +20,7 @@ func dropMember(v View) (Decision, bool) {
 		return Decision{}, false
 	}
 	for _, m := range slices.Concat(v.HA.InSync, v.HA.Joining) {
-		if m.Name == p.Name || !mayRemove(v, m) {
+		if m.Name == p.Name || !mayRemove(v, m) || v.mayReplaceIsolated(r, m) {
 			continue
 		}
 		reason, why := whyRemove(v, r, m)
