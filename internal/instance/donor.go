@@ -23,6 +23,10 @@ type donorLease struct {
 	source    string
 	cancel    context.CancelFunc
 	ended     chan struct{}
+	// spaceLow stays true once the relay logs have begun to fill the volume.
+	spaceLow bool
+	// detached is true while the stored order has no source, so that the relay logs do not grow.
+	detached bool
 }
 
 // yieldsDonor reports whether a recipient's lease can be pre-empted: that of a backup or of a read replica.
@@ -50,17 +54,19 @@ const evictTimeout = 10 * time.Second
 
 // conflictsWith reports whether the clone prevents the instance from taking the ordered role. A promoted replica must
 // apply what it has received. So must a replica that changes its source, because it would otherwise lose those
-// transactions, and writes may be waiting for it (HA rules A5d, M9).
+// transactions, and writes may be waiting for it (HA rules A5d, M9). A receiver that was stopped for lack of space is
+// restarted only if the cluster needs this instance.
 func (l *donorLease) conflictsWith(order *wire.RoleOrder) bool {
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		return l.replica
 	}
-	return l.replica && order.GetSource() != "" && order.GetSource() != l.source
+	return l.replica && order.GetSource() != "" && (order.GetSource() != l.source || l.spaceLow && l.detached)
 }
 
 // trackRole records that a donor which was primary is now a replica, so its applier is stopped too. Without this, a
 // later role change would not cancel the clone, and a new primary could wait for hours.
 func (l *donorLease) trackRole(order *wire.RoleOrder) {
+	l.detached = order.GetSource() == ""
 	if order.GetRole() == wire.Role_ROLE_REPLICA && order.GetSource() != "" {
 		l.replica, l.source = true, order.GetSource()
 	}
@@ -85,6 +91,7 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	}
 	m.log.Info("Acting as clone donor", "recipient", recipient)
 	defer m.endLease(ctx, s, recipient)
+	defer cancel() // the space is no longer watched while the lease ends
 	if err := m.stopApplier(ctx, s); err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}
@@ -93,10 +100,14 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	if err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}
+	exhausted := watchDonorSpace(ctx, &m.inbox, m.cfg.Paths.Data, m.wakeLoop)
 	if err := ready(settings); err != nil {
 		return err
 	}
 	select {
+	case <-exhausted:
+		m.log.Info("Aborting the clone", "recipient", recipient, naming.LogReason, donorSpaceExhausted)
+		return status.Error(codes.ResourceExhausted, donorSpaceExhausted)
 	case <-ctx.Done():
 		return status.FromContextError(ctx.Err()).Err()
 	case <-s.Exited():
@@ -135,6 +146,9 @@ func (m *Manager) stopApplier(ctx context.Context, s *mysqld.Server) error {
 func (m *Manager) endLease(ctx context.Context, s *mysqld.Server, recipient string) {
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), evictTimeout)
 	defer cancel()
+	m.inbox.mu.Lock()
+	m.inbox.lease.spaceLow = false // otherwise the operator would stop the receiver again
+	m.inbox.mu.Unlock()
 	account := naming.AccountClone
 	if recipient == naming.IdentityBackup {
 		account = naming.AccountBackup

@@ -192,10 +192,19 @@ func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Serv
 		}
 	}()
 	source := bootstrap.Source{Host: order.GetDonorHost(), Port: int(order.GetDonorPort()), Settings: lease.Settings}
-	return bootstrap.Clone(ctx, m.launcher, scratch, source, func(p mysql.CloneProgress) {
+	err = bootstrap.Clone(ctx, m.launcher, scratch, source, func(p mysql.CloneProgress) {
 		j.progress.Store(&p)
 		m.wakeLoop()
 	})
+	if err == nil {
+		return nil
+	}
+	select {
+	case <-lease.Lost:
+		return fmt.Errorf("the lease of donor %s ended: %w: %w", order.GetDonor(), lease.Cause(), err)
+	default:
+		return err
+	}
 }
 
 // finishClone removes the replication channel inherited from the donor and stores the base set. A clone has no binlogs,

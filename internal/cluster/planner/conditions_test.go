@@ -630,6 +630,7 @@ func TestDonorMustNotLag(t *testing.T) {
 		"a member":                      {gives(semisync), true},
 		"it is a little behind":         {gives(semisync, behind(maxDonorLag)), true},
 		"it is far behind":              {gives(semisync, behind(maxDonorLag+1)), false},
+		"it has run out of space":       {gives(semisync, report(1, func(r *Report) { r.DonorSpaceLow = true })), false},
 		"it lags because it is a donor": {gives(semisync, behind(time.Hour), report(1, func(r *Report) { r.Donating = true })), true},
 	}.check(t)
 }

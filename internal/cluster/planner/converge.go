@@ -272,7 +272,7 @@ const maxDonorLag = 5 * time.Second
 func mayDonate(v View, i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
-	if lag, _ := s.Lag.Get(); lag > maxDonorLag && !r.Donating {
+	if r.tooLoadedToDonate() {
 		return false
 	}
 	return live && running && i.Name != v.HA.Primary && r.keepsRunning() && !s.NeedsClone &&
@@ -296,6 +296,9 @@ func (c *convergence) orderReplica(i Instance, r Report, m Marker) {
 		InSync: c.v.HA.InSync, MinInSync: c.v.HA.MinInSync,
 		Source: c.source(r, m), Acking: c.acking(i, m),
 	}
+	if c.pausesDonor(i, m) {
+		want.Source, want.Acking = "", false
+	}
 	if c.differs(m, want) && !c.defersOrder(r, m) {
 		c.orders = append(c.orders, want)
 	}
@@ -312,6 +315,8 @@ func (c *convergence) noteReplica(i Instance, r Report) {
 		c.noteRequiredCopy(i, r)
 	case i.errant():
 		c.notef(ReasonJoiningReplica, "%s", i.whyErrant())
+	case i.fillsWithRelayLogs() && !c.v.HA.lists(i.member()):
+		c.notef(ReasonReplicaLost, "%s%s", i.Name, whyDonorPaused)
 	case !slices.Contains(c.v.HA.InSync, i.member()):
 		c.notef(ReasonJoiningReplica, "%s is %s and not in sync yet%s", i.Name, r.State, detail(r.Why))
 	}

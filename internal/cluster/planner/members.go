@@ -58,6 +58,9 @@ func whyRemove(v View, primary Report, m Member) (reason Reason, why string) {
 	if i.FenceWanted {
 		return ReasonInstanceFenced, m.Name + " is marked for fencing"
 	}
+	if i.fillsWithRelayLogs() && v.canSpareDonor(i) {
+		return ReasonReplicaLost, m.Name + whyDonorPaused
+	}
 	if slowest(v, primary) == m.Name {
 		return ReasonReplicaSlow, m.Name + " delays commits for longer than maxAckDelay"
 	}
@@ -401,7 +404,7 @@ func mayJoin(v View, primary Report, i Instance) bool {
 func keepsUp(primary, r Report) bool {
 	s, _ := r.Server.Get()
 	_, applies := s.Lag.Get()
-	return (applies || r.Donating) && isClose(primary, r, growSlack)
+	return (applies || r.Donating) && (!r.Donating || !r.DonorSpaceLow) && isClose(primary, r, growSlack)
 }
 
 func isCatchingUp(primary Report, i Instance) bool {

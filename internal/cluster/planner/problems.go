@@ -172,7 +172,7 @@ func problems() []problem {
 		{"The primary has lost its data, and no instance can replace it", "Report what is missing", primaryLost},
 		{"The primary is unreachable, and there is no second witness", "Take no action", primaryUnreachable},
 		{"A switchover is in progress", "Promote the target once the old primary is closed and enough instances hold its transactions; after the deadline, reopen the old primary", switchOver},
-		{"A member of the in-sync set is lost, delays commits, has errant transactions, or is marked for fencing", "Remove it from the set, so that commits wait only for the others", dropMember},
+		{"A member of the in-sync set is lost, delays commits, has errant transactions, is a donor with little space, or is marked for fencing", "Remove it from the set, so that commits wait only for the others", dropMember},
 		{"A lost member cannot be removed, and only the primary can be the clone donor", "Close the primary during the clone, because a server with a waiting commit cannot be cloned", reseed},
 		{"The primary is closed, and enough members hold its transactions", "Open the primary", openPrimary},
 		{"The user requests another primary, or the primary is marked for fencing, its pod is terminating, or its node is cordoned", "Start a switchover, or report why it cannot start", beginSwitchover},

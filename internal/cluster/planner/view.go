@@ -258,6 +258,8 @@ type Report struct {
 	Ready, StopRequested, Donating bool
 	// BackupLease is true if the instance is Donating to a backup, which a clone pre-empts.
 	BackupLease bool
+	// DonorSpaceLow is true if relay logs are filling the volume of a donor, or have recently ended a clone from it.
+	DonorSpaceLow bool
 
 	// Errant is what the instance holds and its source lacks. It is unknown until the instance has compared the sets. It
 	// does so before it attaches, and periodically afterwards, to detect direct writes to a replica. It reads its own

@@ -53,13 +53,13 @@ func (v View) donor(recipient Replica, decisions []Decision) string {
 	var replicas []Member
 	for _, d := range decisions {
 		if r := v.replica(d.Name); d.State == mysqlv1.ReadReplicaServing && r.Report != nil && r.Stored.State != mysqlv1.ReadReplicaUpdating {
-			replicas = append(replicas, Member{Name: r.Name, Version: r.Report.Server, MayDonate: r.Report.MayDonate})
+			replicas = append(replicas, Member{Name: r.Name, Version: r.Report.Server, MayDonate: r.Report.MayDonate, SpaceLow: r.Report.SpaceLow})
 		}
 	}
 	incompatible := func(m Member) bool { return m.Version.CloneGroup() != recipient.Report.Server.CloneGroup() }
 	replicas = append(replicas, v.Members...)
 	lastEndpoint := len(replicas) == 1 && replicas[0].MayDonate
-	candidates := slices.DeleteFunc(replicas, incompatible)
+	candidates := slices.DeleteFunc(slices.DeleteFunc(replicas, incompatible), func(m Member) bool { return m.SpaceLow })
 	if (len(candidates) == 0 || lastEndpoint) && !incompatible(v.Primary) {
 		candidates = []Member{v.Primary}
 	}

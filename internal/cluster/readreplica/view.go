@@ -43,6 +43,8 @@ type Member struct {
 	Version version.MySQL
 	// MayDonate is true if it is Ready, is not a donor already, and holds everything that the primary has purged.
 	MayDonate bool
+	// SpaceLow is true if relay logs would fill its volume during a clone.
+	SpaceLow bool
 }
 
 // Replica is the observed state of one read replica.
@@ -85,8 +87,8 @@ type Report struct {
 	Server, Data version.MySQL
 	// Empty is true if it waits for a clone, and Down if mysqld has exited or may not start.
 	Empty, Cloning, Down, Ready, Donating bool
-	// MayDonate is as for a Member.
-	MayDonate bool
+	// MayDonate and SpaceLow are as for a Member.
+	MayDonate, SpaceLow bool
 	// Initialized is true if it has complete data.
 	Initialized bool
 	// Unusable explains why the volume cannot be cloned over, and must be replaced.

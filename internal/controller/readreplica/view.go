@@ -87,7 +87,10 @@ func (s *scope) readReplicaUpdate(running operation.Set) readreplica.Update {
 func (s *scope) asDonor(name string) readreplica.Member {
 	reported := s.Observations[name].Snapshot
 	own, _ := version.ParseMySQL(reported.GetMysqlVersion()) // zero if it is unknown
-	return readreplica.Member{Name: name, Version: own, MayDonate: reported.GetReady() && !reported.GetLending() && !reported.GetStopRequested()}
+	return readreplica.Member{
+		Name: name, Version: own, SpaceLow: reported.GetDonorSpaceLow(),
+		MayDonate: reported.GetReady() && !reported.GetLending() && !reported.GetStopRequested(),
+	}
 }
 
 // holdsPurged reports whether an instance has executed everything that the primary has purged from its binlogs.
@@ -185,7 +188,7 @@ func (s *scope) readReplicaReport(name string) *readreplica.Report {
 		Server: donor.Version, MayDonate: donor.MayDonate && s.holdsPurged(name),
 		Empty: state == wire.State_STATE_EMPTY, Cloning: state == wire.State_STATE_CLONING,
 		Down:  state == wire.State_STATE_DOWN || state == wire.State_STATE_QUARANTINED,
-		Ready: reported.GetReady(), Donating: reported.GetLending(), Initialized: marker.GetInitialized(),
+		Ready: reported.GetReady(), Donating: reported.GetLending(), SpaceLow: reported.GetDonorSpaceLow(), Initialized: marker.GetInitialized(),
 		Unusable: whyUnusable(ha, reported), Source: marker.GetSource(), Why: reported.GetWhy(),
 		Ordered: marker.GetRole() == wire.Role_ROLE_REPLICA && marker.GetEpoch() == ha.Epoch && marker.GetRevision() == ha.Revision,
 	}

@@ -192,3 +192,58 @@ func nodeReset(w *world) {
 	w.connect("db-0").exec("INSERT INTO ledger VALUES (2)")
 	w.equal()
 }
+
+func TestDonorVolumeIsNotFilledByRelayLogs(t *testing.T) {
+	const donor = "db-1"
+	w := newWorld(t, 2)
+	v := w.instances[donor].mountVolume("700m")
+	w.build(2)
+	app := w.connect("db-0")
+	app.exec("CREATE TABLE blobs (id INT PRIMARY KEY, b LONGBLOB)")
+	write := func() { app.exec("REPLACE INTO blobs VALUES (1, REPEAT(RANDOM_BYTES(1024), 128))") }
+	donateUntilLow := func() wire.Instance_LendCloneClient {
+		v.fill()
+		info, err := v.filler.Stat()
+		w.must(err)
+		w.must(v.filler.Truncate(info.Size() - 64<<20))
+		stream, err := w.dial(donor, instanceIdentity("db-0")).LendClone(t.Context(), &wire.LendCloneRequest{Recipient: "db-0"})
+		w.must(err)
+		_, err = stream.Recv()
+		w.must(err)
+		w.eventually("the donor is low on space", func() bool { write(); return w.snapshot(donor).GetDonorSpaceLow() })
+		return stream
+	}
+
+	// Outside the in-sync set, the lease and the relay logs outlast the stopped receiver, until the donor is needed.
+	stream := donateUntilLow()
+	acknowledged := w.receivedOnly(donor)
+	w.shrink(donor)
+	pause := w.replicaOrder()
+	pause.Source, pause.SourceHost, pause.SourcePort = "", "", 0
+	_, err := w.pool.SetRole(t.Context(), w.instances[donor].key(), pause)
+	w.must(err)
+	before := held(w.await(donor, "its receiver is stopped", w.applied))
+	for range 100 {
+		write()
+	}
+	if s := w.snapshot(donor); !s.GetLending() || !held(s).Equal(before) || !before.Contains(acknowledged) {
+		t.Fatalf("the paused donor had %s of %s, and reports %v", before, acknowledged, s)
+	}
+	v.free()
+	w.sendReplica(donor)
+	_, err = stream.Recv()
+	w.wantCode(err, "Canceled")
+	w.grow(donor)
+	w.equal()
+
+	// In the set, it acknowledges every write and ends the lease.
+	stream = donateUntilLow()
+	w.eventually("the lease ends", func() bool { write(); return !w.snapshot(donor).GetLending() })
+	v.free()
+	_, err = stream.Recv()
+	w.wantCode(err, "ResourceExhausted")
+	w.equal()
+	if s := w.snapshot(donor); !s.GetDonorSpaceLow() || s.GetMysqldExits() > 0 {
+		t.Errorf("want a running donor that is avoided for the next clone: %v", s)
+	}
+}

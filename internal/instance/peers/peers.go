@@ -209,6 +209,7 @@ func (c *Client) CommitEmpty(ctx context.Context, primary, clusterUID string, al
 type DonorLease struct {
 	Settings map[string]string // donor variables that must match on the recipient
 	Lost     <-chan struct{}   // closed when the donor ends the lease
+	Cause    func() error      // why it ended; valid once Lost is closed
 	Release  func()            // ends the lease
 }
 
@@ -229,9 +230,10 @@ func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, erro
 		return DonorLease{}, fmt.Errorf("get a donor lease from %s: %w", donor, err)
 	}
 	gone := make(chan struct{})
+	var cause error
 	go func() {
 		defer close(gone)
-		_, _ = stream.Recv() // no further message is sent, so this returns when the stream closes
+		_, cause = stream.Recv() // no further message is sent, so this returns when the stream closes
 	}()
-	return DonorLease{Settings: reply.GetSettings(), Lost: gone, Release: func() { cancel(); <-gone }}, nil
+	return DonorLease{Settings: reply.GetSettings(), Lost: gone, Cause: func() error { return cause }, Release: func() { cancel(); <-gone }}, nil
 }

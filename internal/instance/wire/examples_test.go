@@ -104,6 +104,7 @@ func examples() map[string]proto.Message {
 		},
 		"snapshot-behind": &wire.Snapshot{
 			Instance: "db-1", Server: &wire.Server{LoadingBufferPool: true}, MaxCatchUpMilliseconds: new(int64(2000)),
+			DonorSpaceLow: true, UpgradeFailed: true,
 			CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 250, StalledMilliseconds: 200, EarlierMilliseconds: 8000, Cause: "applies many transactions on `a`.`b`"},
 		},
 		"behind":    &wire.AskReply{Instance: "db-1", CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 1000, ApplierStopped: true}},

@@ -1022,8 +1022,14 @@ type Snapshot struct {
 	// max_catch_up_milliseconds is the bound that FlowControl.SetBound has stored, or 0 for none. Releases before 0.5.0 do
 	// not send it.
 	MaxCatchUpMilliseconds *int64 `protobuf:"varint,42,opt,name=max_catch_up_milliseconds,json=maxCatchUpMilliseconds,proto3,oneof" json:"max_catch_up_milliseconds,omitempty"`
-	unknownFields          protoimpl.UnknownFields
-	sizeCache              protoimpl.SizeCache
+	// donor_space_low, with lending, means that relay logs are filling the volume. Without lending, it means that they
+	// have recently ended a lease. Releases before 0.5.0 do not send it.
+	DonorSpaceLow bool `protobuf:"varint,50,opt,name=donor_space_low,json=donorSpaceLow,proto3" json:"donor_space_low,omitempty"`
+	// upgrade_failed is true if mysqld was started several times on the data of another version and never responded.
+	// Releases before 0.5.0 do not send it.
+	UpgradeFailed bool `protobuf:"varint,51,opt,name=upgrade_failed,json=upgradeFailed,proto3" json:"upgrade_failed,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
@@ -1271,6 +1277,20 @@ func (x *Snapshot) GetMaxCatchUpMilliseconds() int64 {
 		return *x.MaxCatchUpMilliseconds
 	}
 	return 0
+}
+
+func (x *Snapshot) GetDonorSpaceLow() bool {
+	if x != nil {
+		return x.DonorSpaceLow
+	}
+	return false
+}
+
+func (x *Snapshot) GetUpgradeFailed() bool {
+	if x != nil {
+		return x.UpgradeFailed
+	}
+	return false
 }
 
 // CatchUp estimates how long the instance needs to apply what it has received.
@@ -2793,7 +2813,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xfe\t\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xcd\n" +
+	"\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2827,7 +2848,9 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05drift\x12Q\n" +
 	"\x12server_certificate\x18( \x01(\v2\".keelson.wire.v1.ServerCertificateR\x11serverCertificate\x123\n" +
 	"\bcatch_up\x18) \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x12>\n" +
-	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01B\t\n" +
+	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01\x12&\n" +
+	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
+	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailedB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
 	"\aCatchUp\x12\"\n" +

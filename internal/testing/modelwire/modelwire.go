@@ -53,7 +53,7 @@ func Snapshot(name string, r planner.Report) *wire.Snapshot {
 		Instance: name, State: wire.State(wire.State_value["STATE_"+strings.ToUpper(string(r.State))]), Why: r.Why,
 		Offline: r.Offline, Intact: r.Intact, AppliedEpoch: r.AppliedEpoch, AppliedRevision: r.AppliedRevision,
 		Ready: Ready(r), StopRequested: r.StopRequested, Lending: r.Donating, CannotRewind: r.CannotRewind,
-		DownMilliseconds: int64(r.DownFor / time.Millisecond),
+		DownMilliseconds: int64(r.DownFor / time.Millisecond), DonorSpaceLow: r.DonorSpaceLow,
 	}
 	if errant, ok := r.Errant.Get(); ok {
 		out.Errant = new(errant.String())

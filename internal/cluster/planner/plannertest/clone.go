@@ -115,3 +115,14 @@ func (i *Instance) abortJob() {
 		i.job = nil
 	}
 }
+
+// beginLongBackup makes the instance the donor of a backup during which relay logs fill its volume.
+func (i *Instance) beginLongBackup() {
+	i.recipients, i.spaceLow = 1, true
+	i.changed()
+}
+
+func (i *Instance) endBackup() {
+	i.spaceLow = false
+	i.release(&job{donor: i, donorServer: i.server})
+}

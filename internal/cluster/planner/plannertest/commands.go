@@ -57,9 +57,11 @@ func commands() map[string]func(*script, []string) error {
 		"purge":        forEachInstance(func(i *Instance) { i.Purge() }),
 		"write-errant": forEachInstance(func(i *Instance) { i.WriteErrant() }),
 		"break":        forEachInstance(func(i *Instance) { i.BreakApplier() }),
-		"lag":          (*script).lag,      // lag c-1 30s
-		"recovery":     (*script).recovery, // recovery c-0 5m: extra start time after an unclean stop
-		"load-pool":    (*script).loadPool, // load-pool c-1 20s: time to load the buffer pool after a start
+		"lag":          (*script).lag,                                // lag c-1 30s
+		"recovery":     (*script).recovery,                           // recovery c-0 5m: extra start time after an unclean stop
+		"load-pool":    (*script).loadPool,                           // load-pool c-1 20s: time to load the buffer pool after a start
+		"long-backup":  forEachInstance((*Instance).beginLongBackup), // the donor runs low on space
+		"end-backup":   forEachInstance((*Instance).endBackup),
 		"no-estimate":  forEachInstance(func(i *Instance) { i.NoEstimate = true }),
 
 		"cut":      link((*World).Cut),  // cut c-0 operator

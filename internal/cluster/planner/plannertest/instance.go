@@ -68,6 +68,7 @@ type Instance struct {
 	errantCheck       errantCheck
 	fenced            bool // as of the last pass, so a newer stored order is reported with the older state
 	recipients        int  // number of running clones from it
+	spaceLow          bool // relay logs fill its volume while it is a donor
 }
 
 // disk is what survives a restart.

@@ -103,6 +103,9 @@ func (i *Instance) setRole(from planner.HA, o planner.Order) string {
 	}
 	if before.Source != m.Source {
 		i.errantCheck = errantCheck{}
+		if i.spaceLow && m.Source != "" {
+			i.endBackup()
+		}
 	}
 	if o.Role == planner.RolePrimary {
 		i.confirmed = true

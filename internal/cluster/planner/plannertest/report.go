@@ -35,6 +35,7 @@ func (i *Instance) Report() planner.Report {
 	r := planner.Report{
 		State: i.state(), Intact: i.intact(), StopRequested: i.stopping > 0, Donating: i.recipients > 0,
 		DownFor: i.since(i.downSince), Hang: i.hanging(), CannotRewind: i.errantCheck.cannotRewind,
+		DonorSpaceLow: i.spaceLow && i.recipients > 0,
 	}
 	m := i.disk.marker
 	if m.ClusterUID == "" {

@@ -27,6 +27,7 @@ func Report(s *wire.Snapshot) planner.Report {
 		StopRequested:   s.GetStopRequested(),
 		Donating:        s.GetLending(),
 		BackupLease:     s.GetBackupLease(),
+		DonorSpaceLow:   s.GetDonorSpaceLow(),
 		CannotRewind:    s.GetCannotRewind(),
 		DownFor:         milliseconds(s.GetDownMilliseconds()),
 		Hang:            toHang(s.GetHang()),

@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package instance
+
+import (
+	"context"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
+)
+
+// A replica that is a donor keeps receiving but applies nothing. When its relay logs leave little space, it reports
+// that, and the operator stops its receiver if the in-sync set can spare it. Otherwise the lease ends.
+
+const (
+	// donorSpaceInterval is short, because a bulk load fills a small volume within seconds.
+	donorSpaceInterval = 250 * time.Millisecond
+	// donorCooldown makes the next attempt use another donor. With this one it would fail in the same way.
+	donorCooldown = 10 * time.Minute
+
+	donorSpaceExhausted = "the donor's volume has no space for more relay logs; raise storage.size or storage.maxSize"
+)
+
+// watchDonorSpace watches the volume for the current lease until ctx is canceled. It closes the channel if the lease
+// must end. It runs in the background, because a stalled volume must not delay the end of a lease.
+func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-chan struct{} {
+	mustEnd := make(chan struct{})
+	go func() {
+		tick := time.NewTicker(donorSpaceInterval)
+		defer tick.Stop()
+		for headroom := (volume.Headroom{}); ctx.Err() == nil; <-tick.C {
+			space, _ := volume.Stat(dir) // zero means unknown
+			low, exhausted := headroom.Observe(space)
+			if !low {
+				continue
+			}
+			if in.noteDonorSpaceLow(ctx, exhausted) {
+				close(mustEnd)
+				return
+			}
+			wake()
+		}
+	}()
+	return mustEnd
+}
+
+// noteDonorSpaceLow reports whether the lease that ctx belongs to must end.
+func (in *inbox) noteDonorSpaceLow(ctx context.Context, exhausted bool) bool {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	if ctx.Err() != nil || !in.lease.replica || in.lease.detached {
+		return false
+	}
+	in.lease.spaceLow = true
+	if exhausted {
+		in.donorExhausted = time.Now()
+	}
+	return exhausted
+}
+
+// donorSpaceLow returns wire.Snapshot.DonorSpaceLow. The caller holds the lock.
+func (in *inbox) donorSpaceLow() bool {
+	if in.lease != nil {
+		return in.lease.spaceLow
+	}
+	return time.Since(in.donorExhausted) < donorCooldown
+}
