@@ -3,12 +3,10 @@
 package engine
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/netip"
 	"os"
@@ -82,29 +80,21 @@ func (w *restoration) cloneSite(ctx context.Context) (none plan.Manifest, _ erro
 	}
 	defer func() { _ = os.RemoveAll(scratch) }() // the volume is deleted with the pod anyway
 	defer recipient.Kill()
-	lease, reply, err := link.Open(ctx, *w.Task.Site, link.Message{Kind: link.Lease})
-	if err != nil {
-		return none, err
-	}
-	defer func() { _ = lease.Close() }() // nothing was written
-	offer := cmp.Or(reply.Offer, &link.Offer{})
-	if err := w.checkSite(ctx, offer.Manifest); err != nil {
-		return none, err
-	}
-	ctx, cancel := context.WithCancelCause(ctx)
-	defer cancel(nil)
-	go func() { // without this, the recipient would try to reconnect for minutes
-		_, _ = io.Copy(io.Discard, lease)
-		cancel(errors.New("the link or the donor was lost"))
-	}()
-	port, err := w.forward(ctx, offer)
-	if err != nil {
-		return none, err
-	}
-	w.begin(task.StageCloning, 0)
-	defer datadir.StartWriteback(w.Task.WorkDir)()
-	err = w.receive(ctx, recipient, w.directory, mysql.Donor{Host: "127.0.0.1", Port: port, User: naming.AccountBackup, Settings: offer.Settings})
-	return offer.Manifest, cmp.Or(context.Cause(ctx), err)
+	var manifest plan.Manifest
+	err = link.Hold(ctx, *w.Task.Site, func(ctx context.Context, offer link.Offer) error {
+		manifest = offer.Manifest
+		if err := w.checkSite(ctx, manifest); err != nil {
+			return err
+		}
+		port, err := w.forward(ctx, &offer)
+		if err != nil {
+			return err
+		}
+		w.begin(task.StageCloning, 0)
+		defer datadir.StartWriteback(w.Task.WorkDir)()
+		return w.receive(ctx, recipient, w.directory, mysql.Donor{Host: "127.0.0.1", Port: port, User: naming.AccountBackup, Settings: offer.Settings})
+	})
+	return manifest, err
 }
 
 func (r Runner) checkSite(ctx context.Context, other plan.Manifest) error {

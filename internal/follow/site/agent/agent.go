@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
@@ -42,6 +43,7 @@ type Agent struct {
 	observing sync.Mutex
 	primary   source.Tracker
 	feed      *feed.Feed
+	lessor    link.Lessor
 	// archive is that of the other site, or nil.
 	archive *repository.Repository
 

@@ -13,11 +13,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
-const (
-	leftoverInterval = 30 * time.Second
-	// leftoverTimeout is long, because the search for an index reads the whole data dictionary.
-	leftoverTimeout = time.Minute
-)
+const leftoverInterval = 30 * time.Second
 
 // readStaged returns the databases that naming.StagingPrefix can have named, without the suffixes of their attempts.
 func readStaged(ctx context.Context, db tables.Querier) (prefixes []string, _ error) {
@@ -33,6 +29,8 @@ const attemptSuffix = "(_[0-9]+_[0-9]+)?$"
 
 // lookUp describes the objects that a name in status.sites.unfinished stands for.
 func lookUp(ctx context.Context, db tables.Querier, name string) (found []string, _ error) {
+	ctx, cancel := context.WithTimeout(ctx, tables.StallTimeout) // the search for an index reads the whole data dictionary
+	defer cancel()
 	what := "unverified index " + identifier.Quote(name) + " on "
 	statement := `SELECT DISTINCT TABLE_SCHEMA, TABLE_NAME FROM information_schema.STATISTICS WHERE INDEX_NAME = ?`
 	if strings.HasPrefix(name, naming.StagingDatabases) {
@@ -51,8 +49,6 @@ func (a *Agent) findLeftovers(ctx context.Context) {
 	if r.State.Role != mysqlv1.SitePrimary || db == nil {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, leftoverTimeout)
-	defer cancel()
 	found := map[string][]string{}
 	for _, name := range r.Unfinished {
 		var err error

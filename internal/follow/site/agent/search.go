@@ -17,11 +17,8 @@ import (
 
 // This file finds the timeline for a forced promotion if neither the status nor the other site's state names it.
 
-const (
-	searchTimeout = 10 * time.Minute
-	// maxUnarchived is how many transactions beyond a timeline are examined. More are not taken for no-ops.
-	maxUnarchived = 1000
-)
+// maxUnarchived is how many transactions beyond a timeline are examined. More are not taken for no-ops.
+const maxUnarchived = 1000
 
 // search is the result of the last attempt.
 type search struct {
@@ -58,9 +55,8 @@ func (a *Agent) searchArchive(ctx context.Context) {
 			a.locked(func() { a.search.failure, a.search.ended = "search the archive: "+objectstore.Cause(err), time.Now() })
 		}
 	}
-	ctx, cancel := context.WithTimeout(objectstore.WatchRetries(ctx, fail), searchTimeout)
-	defer cancel()
-	found, err := a.findTimeline(ctx, data)
+	// Each request ends if it stalls. With a deadline for all of them, a large archive could never be searched.
+	found, err := a.findTimeline(objectstore.WatchRetries(ctx, fail), data)
 	if fail(err); err == nil {
 		a.locked(func() { a.search = search{Archived: found, ended: time.Now()} })
 	}

@@ -7,7 +7,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"os"
 	"sync"
@@ -73,10 +72,18 @@ func (a *Agent) answer(ctx context.Context, conn net.Conn, request link.Message)
 		return link.Send(conn, link.Message{State: encode(self)})
 	case refusal != "":
 		return errors.New(refusal)
+	}
+	return a.answerPeer(ctx, conn, request)
+}
+
+func (a *Agent) answerPeer(ctx context.Context, conn net.Conn, request link.Message) error {
+	switch {
 	case request.Kind == link.Binlog:
 		return a.serveBinlogs(ctx, conn)
 	case request.Kind == link.Lease:
-		return a.lend(ctx, conn)
+		return a.lessor.Grant(ctx, conn, request.LeaseID, a.lend)
+	case request.Kind == link.Resume:
+		return a.lessor.Resume(conn, request.LeaseID)
 	case request.Kind == link.Clone && request.Offer != nil:
 		return a.serveClone(ctx, conn, request.Offer.Instance)
 	}
@@ -126,7 +133,7 @@ func passOn(session *protocol.Conn, conn net.Conn) error {
 	return nil
 }
 
-func (a *Agent) lend(ctx context.Context, conn net.Conn) error {
+func (a *Agent) lend(ctx context.Context, use func(context.Context, link.Offer) error) error {
 	r := a.lastRequest()
 	var donors []string
 	for _, m := range r.Members {
@@ -135,12 +142,5 @@ func (a *Agent) lend(ctx context.Context, conn net.Conn) error {
 		}
 	}
 	runner := engine.Runner{Task: a.Task, Log: a.Log}
-	return runner.Lend(ctx, a.primary.Client, append(donors, r.Primary), func(ctx context.Context, offer link.Offer) error {
-		defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // the recipient gives up
-		err := link.Send(conn, link.Message{Offer: &offer})
-		if err == nil {
-			_, err = io.Copy(io.Discard, conn)
-		}
-		return err
-	})
+	return runner.Lend(ctx, a.primary.Client, append(donors, r.Primary), use)
 }

@@ -33,8 +33,11 @@ const (
 	Exchange Kind = "exchange"
 	// Binlog continues as a session on the open primary, which may read its binlogs.
 	Binlog Kind = "binlog"
-	// Lease keeps a clone donor ready until the connection is closed.
+	// Lease keeps a clone donor ready until Release. Without a LeaseID, it ends with the connection.
 	Lease Kind = "lease"
+	// Resume replaces the connection of a lease, and Release is sent on that connection.
+	Resume  Kind = "resume"
+	Release Kind = "release"
 	// Clone continues as a session on that donor.
 	Clone Kind = "clone"
 )
@@ -49,6 +52,8 @@ type Message struct {
 	// State is a site.State. Backup pods, which use this package, do not depend on the API types.
 	State json.RawMessage `json:"state,omitempty"`
 	Offer *Offer          `json:"offer,omitempty"`
+	// LeaseID is chosen by the recipient, and repeated in the reply. Release 0.4.0 does neither.
+	LeaseID string `json:"leaseID,omitempty"`
 }
 
 // Offer describes a leased donor.
