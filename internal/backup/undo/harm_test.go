@@ -60,7 +60,7 @@ func (e *env) comparesByDigest(t *testing.T) {
 		table, err := tables.Describe(t.Context(), db, tables.Name{Database: "mail", Table: name})
 		must(t, err)
 		var read int64
-		result, err := tables.Copier{Progress: func(n int64) { read += n }}.SumLive(t.Context(), db, table)
+		result, err := tables.Copier{Progress: func(n int64) { read += n }}.SumLive(t.Context(), db, table, "TRUE")
 		must(t, err)
 		sent, err := tables.QueryRow(t.Context(), db, "SELECT VARIABLE_VALUE > 2e6 FROM performance_schema.session_status WHERE VARIABLE_NAME = 'Bytes_sent'")
 		must(t, err)

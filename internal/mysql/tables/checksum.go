@@ -25,6 +25,16 @@ func (c Checksum) SameValues(other Checksum) bool {
 	return c.Rows == other.Rows && c.Values == other.Values
 }
 
+// Add adds the checksum of further rows.
+func (c Checksum) Add(other Checksum) Checksum {
+	c.Rows += other.Rows
+	for i := range c.Values {
+		c.Values[i] += other.Values[i]
+		c.Generated[i] += other.Generated[i]
+	}
+	return c
+}
+
 // summer computes a Checksum. Sums, unlike XOR, count rows that occur twice.
 type summer struct {
 	Checksum

@@ -79,11 +79,12 @@ func (c Copier) copy(ctx context.Context, part Part, into Name, sum *Checksum) e
 			}
 		})
 	}
-	if err := r.read(ctx, part, sum); err != nil {
+	err = r.read(ctx, part, sum)
+	close(batches)
+	// A canceled INSERT could still commit after the caller has removed the rows of an interrupted part.
+	if writing.Wait(); err != nil {
 		fail(fmt.Errorf("read rows: %w", err))
 	}
-	close(batches)
-	writing.Wait()
 	return context.Cause(ctx)
 }
 
@@ -203,12 +204,12 @@ func (c Copier) Sum(ctx context.Context, t Table, copied Name) (Checksum, error)
 	if err != nil {
 		return Checksum{}, err
 	}
-	return c.sum(ctx, c.Target.readerFor(format.selectAll()), format)
+	return c.sum(ctx, c.Target.readerFor(format.selectAll()), format, format.selectAll())
 }
 
-func (c Copier) sum(ctx context.Context, from Querier, format *rowFormat) (Checksum, error) {
+func (c Copier) sum(ctx context.Context, from Querier, format *rowFormat, query string) (Checksum, error) {
 	sum, unreported := newSummer(format), 0
-	err := eachRow(ctx, from, format.selectAll(), nil, func(row []sql.RawBytes) error {
+	err := eachRow(ctx, from, query, nil, func(row []sql.RawBytes) error {
 		sum.add(row)
 		if unreported += format.storedSize(row); unreported >= batchBytes {
 			c.Progress(int64(unreported))

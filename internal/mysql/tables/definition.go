@@ -47,6 +47,11 @@ type ForeignKey struct {
 	columns, rest string
 }
 
+// Updates reports whether an update of the parent cascades to a quoted column.
+func (k ForeignKey) Updates(column string) bool {
+	return strings.Contains(k.rest, "ON UPDATE CASCADE") && strings.Contains(strings.ToLower(k.columns), strings.ToLower(column))
+}
+
 // ParseDefinition reads the output of SHOW CREATE TABLE for a table in a database.
 func ParseDefinition(statement, database string) (Definition, error) {
 	elements, options, complete := splitElements(statement)

@@ -100,7 +100,7 @@ func sumOf(t *testing.T, db Querier, name Name) Checksum {
 	t.Helper()
 	table, err := Describe(t.Context(), db, name)
 	must(t, err)
-	sum, err := Copier{Progress: func(int64) {}}.SumLive(t.Context(), db, table)
+	sum, err := Copier{Progress: func(int64) {}}.SumLive(t.Context(), db, table, "TRUE")
 	must(t, err)
 	return sum
 }

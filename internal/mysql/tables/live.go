@@ -31,6 +31,10 @@ type Part struct {
 // Divisible reports whether the rows of a table can be inserted in any order.
 func (t Table) Divisible() bool { return !t.hasDocumentIDs() }
 
+// Deletable reports whether copied rows can be deleted in any session. To find the entries of an index, the server
+// computes its expressions again, in the session's time zone.
+func (t Table) Deletable() bool { return !t.usesZone() }
+
 func (t Table) hasPrimaryKey() bool {
 	return slices.ContainsFunc(t.Definition.elements, func(element string) bool { return strings.HasPrefix(element, "PRIMARY KEY") })
 }
@@ -44,14 +48,14 @@ func (c Copier) CopyPart(ctx context.Context, part Part) error {
 	return c.copy(ctx, part, cmp.Or(part.Into, part.Table.Name), nil)
 }
 
-// SumLive returns a checksum that does not depend on the version of the server.
-func (c Copier) SumLive(ctx context.Context, from Querier, t Table) (Checksum, error) {
+// SumLive returns a checksum of the rows that meet a condition. It does not depend on the version of the server.
+func (c Copier) SumLive(ctx context.Context, from Querier, t Table, condition string) (Checksum, error) {
 	format, err := newRowFormat(ctx, from, t.withQuotients())
 	if err != nil {
 		return Checksum{}, err
 	}
 	format.useDigests()
-	return c.sum(ctx, from, format)
+	return c.sum(ctx, from, format, format.selectAll()+" WHERE "+condition)
 }
 
 // withQuotients treats virtual columns that divide as stored ones, because versions round a quotient differently. The

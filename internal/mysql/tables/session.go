@@ -8,6 +8,7 @@ import (
 	"database/sql/driver"
 	"errors"
 	"fmt"
+	"net"
 	"runtime/debug"
 	"slices"
 	"time"
@@ -157,6 +158,14 @@ func releaseAfter(row []sql.RawBytes) {
 func IsError(err error, numbers ...uint16) bool {
 	answer, ok := errors.AsType[*mysql.MySQLError](err)
 	return ok && slices.Contains(numbers, answer.Number)
+}
+
+// IsDisconnect reports whether a session was dropped or killed.
+func IsDisconnect(err error) bool {
+	const shutdown, interrupted, killed, idle = 1053, 1317, 3169, 4031
+	_, network := errors.AsType[*net.OpError](err)
+	return network || errors.Is(err, mysql.ErrInvalidConn) || errors.Is(err, driver.ErrBadConn) || errors.Is(err, sql.ErrConnDone) ||
+		IsError(err, shutdown, interrupted, killed, idle)
 }
 
 // isRefusal reports whether the server has answered with an error that waiting does not resolve.

@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"sync"
+	"sync/atomic"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
@@ -21,15 +22,15 @@ type snapshotFunc func(context.Context, []check.Table) (*outside.Snapshot, error
 
 // compare returns what differs in a table, or "". It begins with the lock that clients notice least. A difference is
 // confirmed with the joined tables locked, because MySQL 5.7 cascades to a table without locking it.
-func (v *verifier) compare(ctx context.Context, t check.Table, all []check.Table) (string, error) {
+func (p *pass) compare(ctx context.Context, t check.Table, all []check.Table) (string, error) {
 	if !t.Replaceable() {
 		return "the source has it in the engine " + t.Engine, nil
 	}
-	server := v.stream.source
+	server := p.stream.source
 	alone := func(ctx context.Context, of []check.Table) (*outside.Snapshot, error) {
 		return server.Snapshot(ctx, of, outside.LockRead, 1)
 	}
-	difference, err := v.compareIn(ctx, t, alone, []check.Table{t})
+	difference, err := p.compareIn(ctx, t, alone, []check.Table{t})
 	if difference == "" && !errors.Is(err, outside.ErrBusy) {
 		return "", err
 	}
@@ -37,22 +38,22 @@ func (v *verifier) compare(ctx context.Context, t check.Table, all []check.Table
 	case failed != nil:
 		return "", failed
 	case err != nil:
-		return v.compareIn(ctx, t, server.SnapshotBusy, outside.Select(all, joined))
+		return p.compareIn(ctx, t, server.SnapshotBusy, outside.Select(all, joined))
 	default:
-		return v.compareIn(ctx, t, server.SnapshotJoined, outside.Select(all, joined))
+		return p.compareIn(ctx, t, server.SnapshotJoined, outside.Select(all, joined))
 	}
 }
 
 var errLacksTable = errors.New("the cluster lacks the table")
 
-func (v *verifier) compareIn(ctx context.Context, t check.Table, take snapshotFunc, locked []check.Table) (string, error) {
-	original, copied, err := v.readBoth(ctx, t, take, locked)
+func (p *pass) compareIn(ctx context.Context, t check.Table, take snapshotFunc, locked []check.Table) (string, error) {
+	original, copied, err := p.readRemaining(ctx, t, take, locked)
 	if errors.Is(err, errLacksTable) {
 		return err.Error(), nil
 	} else if err != nil {
 		return "", err
 	}
-	switch difference := v.repairer.Difference(original, copied); {
+	switch difference := p.repairer.Difference(original, copied); {
 	case difference != "":
 		return difference, nil
 	case !content.SameForeignKeys(original.Table, copied.Table):
@@ -60,43 +61,92 @@ func (v *verifier) compareIn(ctx context.Context, t check.Table, take snapshotFu
 	case content.SameDefinition(original.Table, copied.Table):
 		return "", nil
 	}
-	expected, err := v.repairer.Recreate(ctx, original.Table)
+	expected, err := p.repairer.Recreate(ctx, original.Table)
 	if errors.As(err, &repair.RefusedError{}) || err == nil && !content.SameDefinition(expected, copied.Table) {
 		return "the definition differs", nil
 	}
 	return "", err
 }
 
+// readRemaining continues an interrupted comparison. A range stays equal in later snapshots, as a whole table does.
+func (p *pass) readRemaining(ctx context.Context, t check.Table, take snapshotFunc, locked []check.Table) (original, copied content.Table, err error) {
+	name := outside.NameOf(t)
+	left := p.record.Remaining(name)
+	if len(left.Conditions) == 0 {
+		if left, err = tables.Divide(ctx, p.stream.source.DB, name, t.DataBytes); err != nil {
+			return original, copied, err
+		}
+	}
+	if original, copied, err = p.readBoth(ctx, t, newScan(left), take, locked); err == nil {
+		return original, copied, p.record.SetRemaining(name, tables.Ranges{})
+	}
+	if equal := original.EqualRanges(copied, left.Key); equal > 0 && equal < len(left.Conditions) {
+		left.Conditions, p.advanced = left.Conditions[equal:], true
+		err = cmp.Or(p.record.SetRemaining(name, left), err)
+	}
+	return original, copied, err
+}
+
+// scan has the ranges that both servers read. If one fails, the other still reads as far as that one has got.
+type scan struct {
+	tables.Ranges
+	limit atomic.Int64
+}
+
+func newScan(ranges tables.Ranges) *scan {
+	s := &scan{Ranges: ranges}
+	if len(s.Conditions) == 0 {
+		s.Conditions = []string{content.AllRows}
+	}
+	s.limit.Store(int64(len(s.Conditions)))
+	return s
+}
+
+func (s *scan) conditions(yield func(string) bool) {
+	for i, condition := range s.Conditions {
+		if int64(i) >= s.limit.Load() || !yield(condition) {
+			return
+		}
+	}
+}
+
 // readBoth reads a table in two snapshots of the same history. The feed pauses only until both exist.
-func (v *verifier) readBoth(ctx context.Context, t check.Table, take snapshotFunc, locked []check.Table) (original, copied content.Table, _ error) {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
-	s, name := v.stream, outside.NameOf(t)
+func (p *pass) readBoth(ctx context.Context, t check.Table, rows *scan, take snapshotFunc, locked []check.Table) (original, copied content.Table, _ error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	s, name := p.stream, outside.NameOf(t)
 	s.PauseAt(gtid.Set{})
 	defer s.Resume()
 	snapshot, err := take(ctx, locked)
 	if err != nil {
 		return original, copied, err
 	}
+	stopAfter := func(read content.Table, err error) {
+		if rows.limit.Store(int64(len(read.Ranges))); len(read.Ranges) == 0 {
+			cancel(err)
+		}
+	}
 	var reading sync.WaitGroup
 	var errSource error
 	reading.Go(func() {
 		defer snapshot.Close()
-		original, errSource = content.ReadTable(ctx, snapshot.Reader(t), name, v.progress.Add)
+		if original, errSource = content.ReadRanges(ctx, snapshot.Reader(t), name, rows.conditions, p.progress.Add); errSource != nil {
+			stopAfter(original, errSource)
+		}
 	})
-	if copied, err = v.readCopy(ctx, snapshot.Point, name); err != nil {
-		cancel()
+	if copied, err = p.readCopy(ctx, snapshot.Point, name, rows); err != nil {
+		stopAfter(copied, err)
 	}
 	reading.Wait()
-	return original, copied, cmp.Or(err, errSource)
+	return original, copied, cmp.Or(context.Cause(ctx), err, errSource)
 }
 
 // readCopy lets the paused feed reach a point, and begins a snapshot there. Opening the table keeps later DDL away.
-func (v *verifier) readCopy(ctx context.Context, point outside.Point, name tables.Name) (t content.Table, _ error) {
-	if _, err := v.repairer.Reach(ctx, point); err != nil {
+func (p *pass) readCopy(ctx context.Context, point outside.Point, name tables.Name, rows *scan) (t content.Table, _ error) {
+	if _, err := p.repairer.Reach(ctx, point); err != nil {
 		return t, err
 	}
-	conn, err := v.stream.primary.Pool().Conn(ctx)
+	conn, err := p.stream.primary.Pool().Conn(ctx)
 	if err != nil {
 		return t, err
 	}
@@ -109,6 +159,13 @@ func (v *verifier) readCopy(ctx context.Context, point outside.Point, name table
 	if err := errors.Join(outside.BeginSnapshot(ctx, conn), tables.Exec(ctx, conn, "SELECT 1 FROM "+name.String()+" LIMIT 0")); err != nil {
 		return t, err
 	}
-	v.stream.Resume()
-	return content.ReadTable(ctx, conn, name, func(int64) {})
+	p.stream.Resume()
+	if rows.Key != "" {
+		if key, err := tables.IntegerKey(ctx, conn, name); err != nil {
+			return t, err
+		} else if key != rows.Key { // the conditions would fail, or each would scan the table
+			return content.ReadTable(ctx, conn, name, func(int64) {})
+		}
+	}
+	return content.ReadRanges(ctx, conn, name, rows.conditions, func(int64) {})
 }

@@ -126,6 +126,12 @@ func (s *stream) local(extra gtid.Set) gtid.Set {
 	return extra
 }
 
+func (s *stream) lastApplied() gtid.Set {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.applied
+}
+
 func (s *stream) admit(tx *binlog.Transaction) bool {
 	s.mu.Lock()
 	defer s.mu.Unlock()

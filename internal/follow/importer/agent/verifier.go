@@ -57,7 +57,7 @@ type verifier struct {
 func (a *Agent) newVerifier(s *stream) *verifier {
 	v := &verifier{stream: s, results: s.results, log: a.Log, copies: map[tables.Name]int{}}
 	v.repairer = &repair.Repairer{
-		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Zones: s.zones, Convert: s.convertProgram,
+		Source: s.source, Feed: s.Feed, Primary: s.primary.Pool, Await: s.await, Applied: s.lastApplied, Zones: s.zones, Convert: s.convertProgram,
 		Cluster:  check.Cluster{Database: a.Task.Cluster.Database, Owner: a.Task.Cluster.Owner, Accepted: a.Task.Import.AcceptDifferences},
 		Obstacle: v.obstacle, Progress: &v.progress, Warn: v.warn, Advanced: func() { v.problem.Store(nil) },
 	}

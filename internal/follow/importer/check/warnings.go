@@ -37,7 +37,7 @@ func Warnings(s Source, c Cluster) []string {
 	}
 	f.addIf(missingZone(s, c) != "", "the cluster has another default time zone; until that is corrected, add no generated column "+
 		"that uses a TIMESTAMP, because replicas and restores may compute other values")
-	return slices.Concat(f, settingWarnings(s, c), parallelismWarnings(s), s.XA.warnings(), accountWarnings(s))
+	return slices.Concat(lockWarnings(s), f, settingWarnings(s, c), parallelismWarnings(s), s.XA.warnings(), accountWarnings(s))
 }
 
 func parallelismWarnings(s Source) (f findings) {

@@ -5,6 +5,7 @@ package content
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -15,13 +16,23 @@ import (
 type Table struct {
 	tables.Table
 	Sum tables.Checksum
+	// Ranges has the checksum of each range that was read completely, also after an error.
+	Ranges []tables.Checksum
 
 	// collations are those of the table and its columns, which versions print differently in a definition.
 	collations string
 }
 
 // ReadTable reads the definition and all rows.
-func ReadTable(ctx context.Context, db tables.Querier, name tables.Name, progress func(bytes int64)) (t Table, err error) {
+func ReadTable(ctx context.Context, db tables.Querier, name tables.Name, progress func(bytes int64)) (Table, error) {
+	return ReadRanges(ctx, db, name, slices.Values([]string{AllRows}), progress)
+}
+
+// AllRows is the condition for a table that is not divided.
+const AllRows = "TRUE"
+
+// ReadRanges is ReadTable for the rows that meet one of some disjoint conditions.
+func ReadRanges(ctx context.Context, db tables.Querier, name tables.Name, conditions iter.Seq[string], progress func(bytes int64)) (t Table, err error) {
 	if t.Table, err = tables.Describe(ctx, db, name); err != nil {
 		return t, err
 	}
@@ -33,8 +44,26 @@ func ReadTable(ctx context.Context, db tables.Querier, name tables.Name, progres
 		return t, err
 	}
 	t.collations = withoutAlias(fmt.Sprint(rows))
-	t.Sum, err = tables.Copier{Progress: progress}.SumLive(ctx, db, t.Table)
-	return t, err
+	for condition := range conditions {
+		sum, err := tables.Copier{Progress: progress}.SumLive(ctx, db, t.Table, condition)
+		if err != nil {
+			return t, err
+		}
+		t.Sum, t.Ranges = t.Sum.Add(sum), append(t.Ranges, sum)
+	}
+	return t, nil
+}
+
+// EqualRanges returns how many of the first ranges need not be compared again. A row event that moves a row into one of
+// them carries all of its values, but a cascade could bring a differing row along.
+func (t Table) EqualRanges(copied Table, key string) (n int) {
+	if slices.ContainsFunc(t.Definition.ForeignKeys, func(k tables.ForeignKey) bool { return k.Updates(key) }) {
+		return 0
+	}
+	for n < min(len(t.Ranges), len(copied.Ranges)) && t.Ranges[n] == copied.Ranges[n] {
+		n++
+	}
+	return n
 }
 
 // GeneratedDiffer is the one result of Difference that the user can accept.

@@ -3,13 +3,11 @@
 package copier
 
 import (
-	"cmp"
 	"context"
 	"database/sql"
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/google/uuid"
@@ -26,6 +24,8 @@ import (
 
 const (
 	defaultThreads = 4
+	// spareSessions take the place of lost ones, because no session can join a snapshot later.
+	spareSessions = 2
 	// lockPause times the duration of a failed attempt passes before the next, so that the source's clients recover.
 	lockPause, lockTimeout = 10, 2 * time.Minute
 )
@@ -114,7 +114,7 @@ func (j *job) snapshot(ctx context.Context, s schema) (*outside.Snapshot, error)
 	j.begin(task.StageLocking, 0)
 	for attempt, began := 0, time.Now(); ; attempt++ {
 		tried := time.Now()
-		snapshot, err := j.source.Snapshot(ctx, s.listed, j.chooseLock(ctx, attempt), cmp.Or(j.Task.Import.Threads, defaultThreads))
+		snapshot, err := j.source.Snapshot(ctx, s.listed, j.chooseLock(ctx, attempt), j.threads()+spareSessions)
 		if err == nil && snapshot.PreparedXA {
 			snapshot.Close()
 			err = fmt.Errorf("%w: an XA transaction is prepared; commit it or roll it back", outside.ErrBusy)
@@ -135,48 +135,4 @@ func (j *job) chooseLock(ctx context.Context, attempt int) outside.Lock {
 		locks = slices.Insert(locks, 0, outside.LockGlobal)
 	}
 	return locks[attempt%len(locks)]
-}
-
-// copyParts copies with one thread for each session, and discards the sessions.
-func (j *job) copyParts(ctx context.Context, w *ddlWatch, sessions []*sql.Conn, parts []tables.Part) error {
-	ctx, fail := context.WithCancelCause(ctx)
-	defer fail(nil)
-	queue := make(chan *tables.Part, len(parts))
-	for i := range parts {
-		queue <- &parts[i]
-	}
-	close(queue)
-	var group sync.WaitGroup
-	for _, conn := range sessions {
-		group.Go(func() {
-			defer tables.Discard(conn)
-			for part := range queue {
-				if err := j.copyPart(ctx, conn, *part); err != nil {
-					fail(fmt.Errorf("copy table %s: %w", part.Table.Name, err))
-					return
-				}
-				w.copied(part.Table.Name)
-			}
-		})
-	}
-	group.Wait()
-	return context.Cause(ctx)
-}
-
-// copyPart returns to a savepoint, which releases the table's metadata lock. Otherwise DDL on the table, and every
-// client behind it, would wait until the whole copy has ended.
-func (j *job) copyPart(ctx context.Context, conn *sql.Conn, part tables.Part) error {
-	const noSavepoint = 1305 // the session that locks tables has no transaction
-	part.From = conn
-	if err := tables.Exec(ctx, conn, "SAVEPOINT part"); err != nil {
-		return err
-	}
-	copier := tables.Copier{Target: j.db, Throttle: func(context.Context) {}, Progress: j.Report.Add, Limits: &j.limits}
-	if err := copier.CopyPart(ctx, part); err != nil {
-		return err
-	}
-	if err := tables.Exec(ctx, conn, "ROLLBACK TO part"); !tables.IsError(err, noSavepoint) {
-		return err
-	}
-	return nil
 }

@@ -5,35 +5,34 @@ package copier
 import (
 	"cmp"
 	"context"
+	"database/sql"
+	"errors"
 	"fmt"
-	"math/big"
 	"slices"
+	"sync"
+	"sync/atomic"
 
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
-
-// partBytes is the size of a range of keys, if the keys are spread evenly.
-const partBytes = 64 << 20
 
 // divide returns the tables that must stay locked, and the parts of the others. Small tables come first, because DDL
 // on a table that has been copied does no harm.
 func (j *job) divide(ctx context.Context, s schema) (locked, parts []tables.Part, _ error) {
 	for i, t := range s.tables {
-		whole := tables.Part{Table: t, Writers: cmp.Or(j.Task.Import.Threads, defaultThreads)}
+		whole := tables.Part{Table: t, Writers: j.threads()}
 		if !s.listed[i].Transactional() {
 			locked = append(locked, whole)
 			continue
 		}
-		conditions, err := j.keyRanges(ctx, t)
+		ranges, err := tables.Divide(ctx, j.source.DB, t.Name, t.DataBytes)
 		if err != nil {
 			return nil, nil, fmt.Errorf("read the keys of %s: %w", t.Name, err)
 		}
-		if len(conditions) == 0 {
+		if len(ranges.Conditions) == 0 || !t.Divisible() {
 			parts = append(parts, whole)
+			continue
 		}
-		for _, condition := range conditions {
+		for _, condition := range ranges.Conditions {
 			parts = append(parts, tables.Part{Table: t, Condition: condition, Writers: 1})
 		}
 	}
@@ -41,41 +40,105 @@ func (j *job) divide(ctx context.Context, s schema) (locked, parts []tables.Part
 	return locked, parts, nil
 }
 
-// keyRanges divides a large table whose primary key begins with an integer.
-func (j *job) keyRanges(ctx context.Context, t tables.Table) ([]string, error) {
-	if t.DataBytes < partBytes || !t.Divisible() {
-		return nil, nil
-	}
-	first, err := outside.Column(ctx, j.source.DB, `SELECT COLUMN_NAME FROM information_schema.COLUMNS
-		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND DATA_TYPE IN ('smallint', 'mediumint', 'int', 'bigint') AND COLUMN_NAME = (
-			SELECT COLUMN_NAME FROM information_schema.STATISTICS
-			WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND INDEX_NAME = 'PRIMARY' AND SEQ_IN_INDEX = 1)`,
-		t.Name.Database, t.Name.Table, t.Name.Database, t.Name.Table)
-	if err != nil || len(first) == 0 {
-		return nil, err
-	}
-	key := identifier.Quote(first[0])
-	bounds, err := tables.QueryRow(ctx, j.source.DB, "SELECT MIN("+key+"), MAX("+key+") FROM "+t.Name.String())
-	if err != nil {
-		return nil, err
-	}
-	return ranges(key, bounds[0], bounds[1], t.DataBytes/partBytes+1), nil
+// sessionPool has the sessions of one snapshot. A lost one cannot be replaced, but any other reads the same rows.
+type sessionPool struct {
+	idle  chan *sql.Conn
+	alive atomic.Int64
 }
 
-// ranges returns about n conditions of which every value meets exactly one, even a value outside the bounds. It returns
-// none if the bounds are too close.
-func ranges(key, lowest, highest string, n int64) []string {
-	low, hasRows := new(big.Int).SetString(lowest, 10)
-	high, _ := new(big.Int).SetString(highest, 10)
-	if !hasRows || low.Cmp(high) == 0 {
-		return nil
+// copyParts discards the sessions when it returns.
+func (j *job) copyParts(ctx context.Context, w *ddlWatch, sessions []*sql.Conn, parts []tables.Part) error {
+	ctx, fail := context.WithCancelCause(ctx)
+	defer fail(nil)
+	queue, pool := make(chan *tables.Part, len(parts)), &sessionPool{idle: make(chan *sql.Conn, len(sessions))}
+	for i := range parts {
+		queue <- &parts[i]
 	}
-	step := new(big.Int).Sub(high, low)
-	step.Div(step, big.NewInt(n)).Add(step, big.NewInt(1))
-	conditions := []string{"TRUE"}
-	for low.Add(low, step).Cmp(high) <= 0 {
-		conditions[len(conditions)-1] += fmt.Sprintf(" AND %s < %s", key, low)
-		conditions = append(conditions, fmt.Sprintf("%s >= %s", key, low))
+	close(queue)
+	for _, conn := range sessions {
+		pool.idle <- conn
+		pool.alive.Add(1)
 	}
-	return conditions
+	var group sync.WaitGroup
+	for range j.threads() {
+		group.Go(func() {
+			for part := range queue {
+				if err := j.copyOnAnySession(ctx, pool, *part); err != nil {
+					fail(fmt.Errorf("copy table %s: %w", part.Table.Name, err))
+					return
+				}
+				w.copied(part.Table.Name)
+			}
+		})
+	}
+	group.Wait()
+	for _, conn := range sessions {
+		tables.Discard(conn)
+	}
+	return context.Cause(ctx)
+}
+
+func (j *job) threads() int { return cmp.Or(j.Task.Import.Threads, defaultThreads) }
+
+func (j *job) copyOnAnySession(ctx context.Context, pool *sessionPool, part tables.Part) error {
+	for {
+		var conn *sql.Conn
+		select {
+		case conn = <-pool.idle:
+		case <-ctx.Done():
+			return context.Cause(ctx)
+		}
+		var written atomic.Int64
+		err := j.copyPart(ctx, conn, part, func(bytes int64) { written.Add(bytes); j.Report.Add(bytes) })
+		if err == nil {
+			pool.idle <- conn
+			return nil
+		}
+		tables.Discard(conn)
+		if !tables.IsDisconnect(err) || pool.alive.Add(-1) == 0 {
+			return err
+		}
+		j.Log.Info("A connection was lost; continuing on another one", "table", part.Table.Name.String(), "cause", err.Error())
+		if failed := j.removePart(ctx, part); failed != nil {
+			return fmt.Errorf("%w; remove the rows of the interrupted read: %w", err, failed)
+		}
+		j.Report.Add(-written.Load())
+	}
+}
+
+// removePart recreates a whole table, because TRUNCATE would reset its AUTO_INCREMENT counter.
+func (j *job) removePart(ctx context.Context, part tables.Part) error {
+	name := part.Table.Name.String()
+	if part.Condition == "" {
+		return errors.Join(tables.Exec(ctx, j.db, "DROP TABLE "+name), j.createTable(ctx, part.Table))
+	}
+	for rows := " FROM " + name + " WHERE " + part.Condition; ; {
+		if left, err := tables.Query(ctx, j.db, "SELECT 1"+rows+" LIMIT 1"); len(left) == 0 {
+			return err
+		}
+		if !part.Table.Deletable() {
+			return errors.New("the table has expressions that may depend on the time zone")
+		}
+		if err := tables.Exec(ctx, j.db, "DELETE"+rows+" LIMIT 50000"); err != nil {
+			return err
+		}
+	}
+}
+
+// copyPart returns to a savepoint, which releases the table's metadata lock. Otherwise DDL on the table, and every
+// client behind it, would wait until the whole copy has ended.
+func (j *job) copyPart(ctx context.Context, conn *sql.Conn, part tables.Part, progress func(int64)) error {
+	const noSavepoint = 1305 // the session that locks tables has no transaction
+	part.From = conn
+	if err := tables.Exec(ctx, conn, "SAVEPOINT part"); err != nil {
+		return err
+	}
+	copier := tables.Copier{Target: j.db, Throttle: func(context.Context) {}, Progress: progress, Limits: &j.limits}
+	if err := copier.CopyPart(ctx, part); err != nil {
+		return err
+	}
+	if err := tables.Exec(ctx, conn, "ROLLBACK TO part"); !tables.IsError(err, noSavepoint) {
+		return err
+	}
+	return nil
 }

@@ -90,12 +90,15 @@ func (j *job) createTables(ctx context.Context, s schema) error {
 		return fmt.Errorf("create the databases: %w", err)
 	}
 	for _, t := range s.tables {
-		err := imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(t.Name.Database), content.Portable(t))
-		if err := j.refuse("table "+t.Name.String(), err); err != nil {
+		if err := j.refuse("table "+t.Name.String(), j.createTable(ctx, t)); err != nil {
 			return fmt.Errorf("create table %s: %w", t.Name, err)
 		}
 	}
 	return nil
+}
+
+func (j *job) createTable(ctx context.Context, t tables.Table) error {
+	return imported.InSession(ctx, j.db.DB, "USE "+identifier.Quote(t.Name.Database), content.Portable(t))
 }
 
 // createPrograms follows the rows, which triggers would change. It repeats while that helps, because views use each

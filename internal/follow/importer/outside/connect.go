@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -28,6 +29,9 @@ type Server struct {
 	// Login reads the binlogs.
 	Login   feed.Source
 	Version version.MySQL
+
+	// refusesFlush is true once the server has refused LockGlobal despite the privileges.
+	refusesFlush atomic.Bool
 }
 
 // Credentials are the contents of the user's Secrets.

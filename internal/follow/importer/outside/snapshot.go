@@ -7,11 +7,11 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -63,13 +63,17 @@ const (
 // MayLockGlobally is false while a long query runs. Even after a timeout, the flush of LockGlobal would block that
 // query's tables until the query ends.
 func (s *Server) MayLockGlobally(ctx context.Context) bool {
-	grants, _ := Column(ctx, s.DB, "SHOW GRANTS") // none after an error
-	if held := accounts.Global(grants...); !held.Has("RELOAD") || !held.Has("PROCESS") {
+	if !s.mayFlush(ctx) {
 		return false
 	}
 	long, err := Column(ctx, s.DB, `SELECT ID FROM information_schema.PROCESSLIST
 		WHERE COMMAND IN ('Query', 'Execute', 'Connect') AND INFO IS NOT NULL AND TIME > 1`)
 	return err == nil && len(long) == 0
+}
+
+func (s *Server) mayFlush(ctx context.Context) bool {
+	grants, _ := Column(ctx, s.DB, "SHOW GRANTS") // none after an error
+	return check.MayFlush(grants) && !s.refusesFlush.Load()
 }
 
 // Snapshot shows some tables exactly as they were at a Point.
@@ -100,6 +104,10 @@ const startSnapshot = "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"
 
 // Snapshot tries once, because clients wait for as long as it waits for a lock.
 func (s *Server) Snapshot(ctx context.Context, of []check.Table, lock Lock, sessions int) (*Snapshot, error) {
+	if lock != LockGlobal && lockTime(of, lock) > check.BriefLock && s.mayFlush(ctx) {
+		return nil, fmt.Errorf("%w: a long statement prevents the global read lock, and locking %d tables by name would stop "+
+			"its clients for too long; end that statement, or import from a replica", ErrBusy, len(of))
+	}
 	conns, err := s.sessions(ctx, sessions+2)
 	if err != nil {
 		return nil, err
@@ -144,14 +152,16 @@ func (s *Server) begin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot,
 		return err
 	}
 	// The session's timeout applies to each table.
-	ctx, cancel := context.WithTimeout(ctx, 2*time.Second+time.Duration(len(of))*time.Millisecond)
+	ctx, cancel := context.WithTimeout(ctx, lockTime(of, lock))
 	defer cancel()
 	lasting, momentary := lockStatements(of, lock)
 	// In the other order, the flush of LockGlobal would wait for the lasting lock.
-	if err = acquire(ctx, brief, momentary); err == nil {
-		if err = acquire(ctx, snapshot.Locked, lasting); err != nil {
+	if err = snapshot.acquire(ctx, brief, momentary); err == nil {
+		if err = snapshot.acquire(ctx, snapshot.Locked, lasting); err != nil {
 			err = fmt.Errorf("%w; if this persists, import from a replica that has all tables in InnoDB", err)
 		}
+	} else if lock == LockGlobal && tables.IsError(err, errorDenied) {
+		s.refusesFlush.Store(true)
 	}
 	if err != nil {
 		return err
@@ -176,6 +186,13 @@ func (s *Server) pin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot) e
 		err = snapshot.findXA(ctx, brief)
 	}
 	return err
+}
+
+func lockTime(of []check.Table, lock Lock) time.Duration {
+	if lock == LockGlobal {
+		of = slices.DeleteFunc(slices.Clone(of), check.Table.Transactional)
+	}
+	return check.LockTime(len(of))
 }
 
 func lockStatements(of []check.Table, lock Lock) (lasting, momentary string) {
@@ -203,10 +220,21 @@ func lockStatements(of []check.Table, lock Lock) (lasting, momentary string) {
 	return statement(others), statement(transactional)
 }
 
-func acquire(ctx context.Context, conn *sql.Conn, statement string) error {
-	const denied, readOnly = 1045, 1290 // a provider's answer to LockGlobal, and a replica's to LockWrite
-	_, err := conn.ExecContext(ctx, statement)
-	if tables.IsLockConflict(err) || tables.IsError(err, denied, readOnly) || errors.Is(err, context.DeadlineExceeded) {
+// These are a provider's answer to LockGlobal, and a replica's to LockWrite.
+const errorDenied, errorReadOnly = 1045, 1290
+
+// acquire kills a statement that outlasts the context. The server would not notice the closed connection, and would
+// keep the first tables locked while it waits for each further one.
+func (s *Snapshot) acquire(ctx context.Context, conn *sql.Conn, statement string) error {
+	id, err := tables.QueryRow(ctx, conn, "SELECT CONNECTION_ID()")
+	if err == nil {
+		if _, err = conn.ExecContext(ctx, statement); err != nil && ctx.Err() != nil {
+			ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), connectTimeout)
+			defer cancel()
+			_, _ = s.Sessions[0].ExecContext(ctx, "KILL ?", number(id[0])) // it may have ended
+		}
+	}
+	if tables.IsLockConflict(err) || tables.IsError(err, errorDenied, errorReadOnly) || errors.Is(err, context.DeadlineExceeded) {
 		return fmt.Errorf("%w: a long transaction or statement prevents a brief lock; end it (%w)", ErrBusy, err)
 	}
 	return err

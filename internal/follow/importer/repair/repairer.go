@@ -35,6 +35,8 @@ type Repairer struct {
 	Primary func() *sql.DB
 	// Await returns when the primary has committed a set, or with a RefusedError if its applier fails on it.
 	Await func(context.Context, gtid.Set) error
+	// Applied returns what the primary was last seen with.
+	Applied func() gtid.Set
 	// Cluster has the accepted differences, and the database that the source need not have.
 	Cluster check.Cluster
 	Zones   check.Zones
@@ -156,16 +158,27 @@ func (m *moment) isOutdatedBy(c outside.Change, existing map[content.Key]content
 
 // Reach lets the paused feed continue to a point, and returns the history up to it once the cluster has applied that.
 func (r *Repairer) Reach(ctx context.Context, point outside.Point) (gtid.Set, error) {
-	const timeout = 5 * time.Minute
-	ctx, cancel := context.WithTimeout(ctx, timeout)
-	defer cancel()
 	set, err := r.Feed.History(ctx, point.Observation)
 	if err != nil {
 		return set, err
 	}
 	r.Feed.PauseAt(set)
-	if err = r.Await(ctx, set); isRefused(err) {
+	if err = r.awaitWhileApplying(ctx, set); isRefused(err) {
 		err = errors.New("the applier has stopped")
 	}
 	return set, err
+}
+
+// applyTimeout is how long the primary may apply none of the transactions that Reach waits for.
+const applyTimeout = 5 * time.Minute
+
+func (r *Repairer) awaitWhileApplying(ctx context.Context, set gtid.Set) error {
+	for {
+		missing := set.Subtract(r.Applied())
+		limited, cancel := context.WithTimeout(ctx, applyTimeout)
+		err := r.Await(limited, set)
+		if cancel(); err == nil || isRefused(err) || ctx.Err() != nil || missing.Intersect(r.Applied()).IsEmpty() {
+			return err
+		}
+	}
 }

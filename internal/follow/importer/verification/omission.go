@@ -87,6 +87,7 @@ func (r *Results) Replaced(objects []tables.Name) {
 	r.locked(func() {
 		for _, name := range objects {
 			delete(r.omitted, name)
+			delete(r.remaining, name)
 		}
 	})
 }

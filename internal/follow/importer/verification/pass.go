@@ -91,6 +91,21 @@ func (p Pass) Start(table tables.Name) (ok bool) {
 	return ok
 }
 
+// Remaining returns what SetRemaining has stored, unless the table has been altered since.
+func (p Pass) Remaining(table tables.Name) (left tables.Ranges) {
+	p.r.locked(func() { left = p.r.remaining[table] })
+	return left
+}
+
+// SetRemaining follows Start, and takes the ranges at which the table's next comparison continues, or none.
+func (p Pass) SetRemaining(table tables.Name, left tables.Ranges) error {
+	return p.update(func(r *Results) {
+		if delete(r.remaining, table); len(left.Conditions) > 0 && !r.altered[table.String()] {
+			r.remaining[table] = left
+		}
+	})
+}
+
 // Record takes what differs in a table, or "".
 func (p Pass) Record(table tables.Name, difference string) error {
 	return p.update(func(r *Results) {

@@ -29,6 +29,8 @@ type Results struct {
 	// altered has the tables with DDL since their comparison began, and anyAltered is the same for the catalog.
 	altered    map[string]bool
 	anyAltered bool
+	// remaining has the ranges that the interrupted comparison of a table has not found equal.
+	remaining map[tables.Name]tables.Ranges
 	// omitted has the objects that must be copied again. One is true once the stored status says that it is unverified.
 	omitted map[tables.Name]bool
 	// decision is an XA COMMIT or XA ROLLBACK that is omitted in the same way.
@@ -39,7 +41,7 @@ type Results struct {
 // New continues a stored verification. The caller must Note the DDL since its position before the first Pass. Release
 // 0.4.0 stored no position, and compared no definitions.
 func New(stored *mysqlv1.ImportVerification) *Results {
-	r := &Results{altered: map[string]bool{}, omitted: map[tables.Name]bool{}}
+	r := &Results{altered: map[string]bool{}, omitted: map[tables.Name]bool{}, remaining: map[tables.Name]tables.Ranges{}}
 	if stored != nil {
 		stored.DeepCopyInto(&r.state)
 	}
@@ -68,6 +70,7 @@ func (r *Results) restart() {
 	r.state = mysqlv1.ImportVerification{Request: r.state.Request, SourceUUID: r.state.SourceUUID, Repairs: r.state.Repairs}
 	r.generation++
 	clear(r.altered)
+	clear(r.remaining)
 }
 
 // RestartFor discards the results if they belong to another request or server.
@@ -128,6 +131,7 @@ var changesTable = regexp.MustCompile(` (TABLE|INDEX|statement)`)
 
 func (r *Results) void(table tables.Name) {
 	name := table.String()
+	delete(r.remaining, table)
 	r.state.Pending, r.state.CompletionTime = append(without(r.state.Pending, name), name), nil
 	if r.altered[name] = true; len(r.state.Pending) > maxPending {
 		r.restart()

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package outside
+
+import (
+	"errors"
+	"fmt"
+	"testing"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
+)
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func TestSnapshotStopsWritersOnlyBriefly(t *testing.T) {
+	from := legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Privileges: legacy.MinimalPrivileges + ", RELOAD, PROCESS"})
+	s, err := Connect(t.Context(), task.External{Host: from.Host, Port: from.Port, SSLMode: "PREFERRED"}, Credentials{user: legacy.User, password: legacy.Password})
+	must(t, err)
+	defer func() { _ = s.DB.Close() }()
+	listed := make([]check.Table, 100_000)
+	for i := range listed {
+		listed[i] = check.Table{Database: "d", Name: fmt.Sprint("t", i), Engine: "InnoDB"}
+	}
+	t.Run("many tables get only the global lock", func(t *testing.T) {
+		snapshot, err := s.SnapshotJoined(t.Context(), listed) // LOCK TABLES would fail, because they do not exist
+		must(t, err)
+		snapshot.Close()
+		if got := lockTime(listed, LockGlobal); got != 2*time.Second {
+			t.Errorf("an attempt may take %s", got)
+		}
+	})
+	t.Run("an attempt also ends on the server", func(t *testing.T) {
+		busy := listed[:10]
+		for _, table := range busy {
+			from.Exec(t, "CREATE DATABASE IF NOT EXISTS d; CREATE TABLE "+table.String()+" (id INT)")
+		}
+		for i, table := range busy { // each wait is shorter than lock_wait_timeout
+			conn, err := from.DB.Conn(t.Context())
+			must(t, err)
+			must(t, tables.Exec(t.Context(), conn, "BEGIN", "DELETE FROM "+table.String()))
+			time.AfterFunc(time.Duration(i+1)*700*time.Millisecond, func() { tables.Discard(conn) })
+		}
+		if _, err := s.Snapshot(t.Context(), busy, LockRead, 1); !errors.Is(err, ErrBusy) {
+			t.Fatalf("the snapshot gives %v", err)
+		}
+		if from.Value(t, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'LOCK TABLES%' AND COMMAND <> 'Killed'") != "0" {
+			t.Error("the server is still locking tables")
+		}
+	})
+}
