@@ -20,7 +20,8 @@ const (
 	// primaryTimeout is how long the cluster may have no primary that accepts the loader.
 	primaryTimeout = 10 * time.Minute
 	reconnectPause = time.Second
-	// maxInterruptions keeps a copy that makes the primary fail from being repeated forever.
+	// maxInterruptions keeps a copy that makes the primary fail from being repeated forever. A table that is
+	// copied for the first time resets the count.
 	maxInterruptions = 10
 )
 
@@ -41,6 +42,9 @@ type Primary struct {
 	Watch func(context.Context) error
 	// Close closes the pools.
 	Close func()
+
+	// advanced is true once the work has done something that a repetition keeps.
+	advanced bool
 }
 
 // onPrimary repeats work on the current primary until it succeeds or a repetition cannot help.
@@ -53,6 +57,9 @@ func (r Restore) onPrimary(ctx context.Context, work func(context.Context, *Prim
 		err = classify(p.run(ctx, work))
 		if err == nil || task.IsPermanent(err) || ctx.Err() != nil {
 			return err
+		}
+		if p.advanced {
+			interruptions = 1
 		}
 		if interruptions == maxInterruptions {
 			return fmt.Errorf("interrupted %d times: %w", interruptions, err)

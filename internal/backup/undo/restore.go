@@ -76,7 +76,9 @@ type load struct {
 
 	source *sql.DB
 	// passes counts how often the staging databases have been set up.
-	passes   int
+	passes int
+	// furthest is the most tables that a pass has had complete.
+	furthest int
 	warnings []string
 	crashes  crashes
 	limits   tables.Limits
@@ -135,9 +137,12 @@ func (l *load) stage(ctx context.Context, p *Primary) error {
 	data, _ := l.bytes()
 	l.begin(task.StageCopying, data)
 	checks := newNamer(p.DB, l.Task.Prefix)
-	for _, i := range l.items {
+	for n, i := range l.items {
 		if err := l.copyTable(ctx, copier, checks, i); err != nil {
 			return fmt.Errorf("copy %s: %w", i.Name, err)
+		}
+		if n == l.furthest {
+			l.furthest, p.advanced = n+1, true
 		}
 	}
 	l.begin(task.StageComparing, data)

@@ -4,6 +4,7 @@ package undo
 
 import (
 	"context"
+	"fmt"
 	"strconv"
 	"strings"
 	"sync"
@@ -352,8 +353,40 @@ func (e *env) replicaLag(t *testing.T) {
 		}
 	}
 	await(true)
+	brake.set("healthy", &lagSample{at: time.Now()})
+	await(false)
+	brake.set("healthy", nil)
+	await(true)
 	e.source.Query(t, "STOP REPLICA SQL_THREAD")
 	await(false)
+}
+
+func TestRestoreOutlastsInterruptionsWhileItCompletesTables(t *testing.T) {
+	t.Parallel()
+	server := startServer(t, "--lower-case-table-names=0")
+	e := &env{source: server, target: server}
+	for n := range maxInterruptions + 2 {
+		server.Query(t, fmt.Sprintf("CREATE DATABASE IF NOT EXISTS many; CREATE TABLE many.t%d (id INT PRIMARY KEY); INSERT INTO many.t%[1]d VALUES (1)", n))
+	}
+	r := e.attempt(t, 1, task.Object{Database: "many", AsDatabase: "restored"})
+	connect, interruptions := r.Connect, 0
+	r.Connect = func(ctx context.Context) (*Primary, error) {
+		p, err := connect(ctx)
+		if err != nil {
+			return nil, err
+		}
+		batches := 0
+		p.Throttle = func(context.Context) {
+			if batches++; batches == 2 {
+				interruptions++
+				p.Close()
+			}
+		}
+		return p, nil
+	}
+	if result, err := e.run(t, r); err != nil || result.Rows != maxInterruptions+2 || interruptions <= maxInterruptions {
+		t.Errorf("got %+v and %v after %d interruptions", result, err, interruptions)
+	}
 }
 
 func TestRestoreIgnoresCaseWithLowerCaseTableNames(t *testing.T) {
