@@ -244,6 +244,13 @@ bench-import: ## Measure an import's copy, following, memory and cutover (IMPORT
 bench-sites: ## Measure a switchover between sites, the standby's lag, and its cost to commits; needs sysbench.
 	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestSitesBenchmark" ./test/e2e -sites.bench 30s)
 
+# SIZE_MIB is the size of the data in bench-size, which needs about six times as much disk space.
+SIZE_MIB ?= 8192
+
+.PHONY: bench-size
+bench-size: ## Measure a backup, a lost volume, an update, a failover and a restore under the heavy workload (SIZE_MIB=8192).
+	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestSizeBenchmark$$" ./test/e2e -size.mib $(SIZE_MIB))
+
 .PHONY: bench-snapshot
 bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (SNAPSHOT_MIB=…, RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) BACKUP_MIB="$(SNAPSHOT_MIB)" go test -tags bench -count=1 -timeout 0 -v -run "^TestSnapshotBackup$$" ./test/bench)

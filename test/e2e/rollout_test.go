@@ -46,11 +46,16 @@ func withVariable(name, value string) func(*mysqlv1.MySQLClusterSpec) {
 // followRollout waits for a reason of UpToDate and a healthy cluster. It returns how many new pods each instance had.
 func followRollout(t *testing.T, c *mysqlv1.MySQLCluster, reason mysqlv1.Reason, start func()) map[string]int {
 	t.Helper()
+	return followRolloutFor(t, 8*time.Minute, c, reason, start)
+}
+
+func followRolloutFor(t *testing.T, atMost time.Duration, c *mysqlv1.MySQLCluster, reason mysqlv1.Reason, start func()) map[string]int {
+	t.Helper()
 	last, err := pods(t.Context(), c)
 	must(t, err)
 	start()
 	recreated := map[string]int{}
-	eventually(t, 8*time.Minute, func() error {
+	eventually(t, atMost, func() error {
 		now := read(t, c)
 		list, err := pods(t.Context(), c)
 		for name, pod := range list {
