@@ -60,7 +60,7 @@ test-race: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the race detector on the p
 .PHONY: test-slow
 test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that test/slow-tests.txt lists.
 	$(export_servers); \
-	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/follow/importer/...)
+	$(call gotest,slow,.,-race -shuffle=on -timeout 90m -run '^($(SLOW_TESTS))$$' ./internal/instance/... ./internal/controller/... ./internal/follow/importer/... ./internal/backup/engine)
 
 .PHONY: test-limits
 test-limits: ## Run heavy work on real servers under memory and CPU limits, without Kubernetes (root).
