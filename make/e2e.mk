@@ -212,9 +212,10 @@ bench-rejoin: ## Measure how long an old primary takes to rejoin, against a clon
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRejoin$$" ./test/bench)
 
 # BACKUP_MIB lists the sizes of sysbench data that bench-backup measures. BACKUP_SECONDS is the length of each latency
-# run; the load for the replay runs three times as long.
+# run, and BACKUP_TRANSACTIONS the length of the replay.
 BACKUP_MIB ?= 205 2048
 BACKUP_SECONDS ?= 10
+BACKUP_TRANSACTIONS ?= 100000
 # BACKUP_PAIRS is the number of pairs of latency runs, one with the archiver and one without.
 BACKUP_PAIRS ?= 20
 # SNAPSHOT_MIB lists the sizes for bench-snapshot.
@@ -228,7 +229,8 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 	$(GO_BUILD) -o bin/ ./cmd/manager
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark' ./internal/instance/instancetest \
-		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)'
+		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)' \
+		-backup.transactions '$(BACKUP_TRANSACTIONS)'
 	$(MAKE) --no-print-directory bench-snapshot
 
 IMPORT_MIB ?= 1024

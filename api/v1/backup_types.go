@@ -199,6 +199,15 @@ type ClusterBackupStatus struct {
 	// writes, so the archive is usually ahead of it.
 	// +optional
 	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
+
+	// transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
+	// updated together with recoverableTo.
+	// +optional
+	TransactionsSinceFullBackup int64 `json:"transactionsSinceFullBackup,omitempty"`
+
+	// drillTiming is how long the drill at lastVerifiedTime took to build the data.
+	// +optional
+	DrillTiming RestoreTiming `json:"drillTiming,omitzero"`
 }
 
 // Progress reports how far a backup or restore is.

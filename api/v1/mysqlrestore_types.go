@@ -176,13 +176,13 @@ type MySQLRestoreStatus struct {
 type RestoreStep string
 
 const (
-	// RestorePreparing means that a Job is building the restored data in a temporary volume.
+	// RestorePreparing means that a Job is building and verifying the restored data.
 	RestorePreparing RestoreStep = "Preparing"
 	// RestoreClosing means that the primary is being closed to writes and its last binlogs are being archived.
 	RestoreClosing RestoreStep = "Closing"
 	// RestoreStopping means that every instance is being fenced and its pod deleted.
 	RestoreStopping RestoreStep = "Stopping"
-	// RestoreLoading means that the instances return, and one clones the restored data. It cannot be canceled.
+	// RestoreLoading means that the instances return, and one takes the restored data. It cannot be canceled.
 	RestoreLoading RestoreStep = "Loading"
 	// RestoreDone means that the cluster holds the restored data.
 	RestoreDone RestoreStep = "Done"
@@ -231,7 +231,13 @@ type ClusterRestoreStatus struct {
 	// +optional
 	From *RecoverySpec `json:"from,omitempty"`
 
-	// source is the address of the server that offers the verified data, while there is one.
+	// pvc is the PVC of a new cluster's first instance, if the Job restores directly into it. It is empty if the Job uses
+	// a temporary volume.
+	// +kubebuilder:validation:MaxLength=253
+	// +optional
+	PVC string `json:"pvc,omitempty"`
+
+	// source is the address of the Job that offers the verified data, while there is one.
 	// +kubebuilder:validation:MaxLength=256
 	// +optional
 	Source string `json:"source,omitempty"`
@@ -276,6 +282,29 @@ type RestorePoint struct {
 	// +kubebuilder:validation:MaxLength=2048
 	// +optional
 	Warning string `json:"warning,omitempty"`
+
+	// timing is how long the Job took to build the data.
+	// +optional
+	Timing RestoreTiming `json:"timing,omitzero"`
+}
+
+// RestoreTiming is the measured work of a restore or a drill.
+type RestoreTiming struct {
+	// backupBytes is the stored size of the full backup.
+	// +optional
+	BackupBytes int64 `json:"backupBytes,omitempty"`
+
+	// backupMilliseconds is the time that it took to restore that backup and start a server on it.
+	// +optional
+	BackupMilliseconds int64 `json:"backupMilliseconds,omitempty"`
+
+	// transactions is the number of transactions that were replayed.
+	// +optional
+	Transactions int64 `json:"transactions,omitempty"`
+
+	// replayMilliseconds is the time that it took to download and replay them.
+	// +optional
+	ReplayMilliseconds int64 `json:"replayMilliseconds,omitempty"`
 }
 
 // OriginStatus describes the restore that the current data of a cluster came from.

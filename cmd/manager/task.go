@@ -65,7 +65,7 @@ func runTask(args []string) error {
 	if err != nil {
 		return err
 	}
-	if err = run(ctx); runner.Report.Status().NeedsSnapshot != nil {
+	if err = run(ctx); runner.Report.Status().NeedsOtherVolume() {
 		awaitReplacement(ctx)
 	}
 	return errors.Join(err, os.WriteFile(*result, runner.Report.Status().TerminationMessage(), 0o600), server.Close())

@@ -115,6 +115,7 @@ func (m *Manager) initialize(order *wire.InitializeOrder) work {
 	}
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
 		j.prepared.drop()
+		discardStaged(m)
 		if err := restore.CheckNoPrevious(m.cfg.Paths); err != nil {
 			return nil, err
 		}
@@ -164,6 +165,7 @@ func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 
 // startScratch starts the scratch server, on the prepared datadir if there is one.
 func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, error) {
+	discardStaged(m)
 	if err := m.removeData(); err != nil {
 		return nil, err
 	}

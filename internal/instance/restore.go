@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/staging"
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
@@ -15,20 +16,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
-// restoreWork creates the cluster's first datadir by cloning the verified data of a restore Job.
+// restoreWork creates the cluster's first datadir from the verified data of a restore Job.
 func restoreWork(m *Manager, from *wire.RestoreSource) work {
 	return func(ctx context.Context, j *job) (*mysqld.Server, error) {
-		host, err := m.hosts.Name("restore-job", from.GetHost()) // the clone plugin refuses an IPv6 address
-		if err := errors.Join(err, restore.MakeRoom(m.cfg.Paths, from.GetDataBytes())); err != nil {
+		if err := receiveRestored(ctx, m, j, from); err != nil {
 			return nil, err
-		}
-		scratch, err := m.startScratch(ctx, j)
-		if err != nil {
-			return nil, err
-		}
-		source := bootstrap.Source{Host: host, Port: int(from.GetPort()), RestoreJob: true}
-		if err := bootstrap.Clone(ctx, m.launcher, scratch, source, func(mysql.CloneProgress) {}); err != nil {
-			return nil, errors.Join(fmt.Errorf("clone the restored data: %w", err), bootstrap.Discard(scratch))
 		}
 		record, _ := m.store.Get()
 		s, err := m.launcher.Start(mysqld.Identity{Incarnation: record.Incarnation})
@@ -45,6 +37,36 @@ func restoreWork(m *Manager, from *wire.RestoreSource) work {
 			m.log.Error(err, "Failed to free the space of the replaced data")
 		}
 		return s, nil
+	}
+}
+
+func receiveRestored(ctx context.Context, m *Manager, j *job, from *wire.RestoreSource) error {
+	if from.GetStaged() {
+		j.prepared.drop()
+		if err := m.removeData(); err != nil {
+			return err
+		}
+		return bootstrap.TakeStaged(m.cfg.Paths)
+	}
+	host, err := m.hosts.Name("restore-job", from.GetHost()) // the clone plugin refuses an IPv6 address
+	if err := errors.Join(err, restore.MakeRoom(m.cfg.Paths, from.GetDataBytes())); err != nil {
+		return err
+	}
+	scratch, err := m.startScratch(ctx, j)
+	if err != nil {
+		return err
+	}
+	source := bootstrap.Source{Host: host, Port: int(from.GetPort()), RestoreJob: true}
+	if err := bootstrap.Clone(ctx, m.launcher, scratch, source, func(mysql.CloneProgress) {}); err != nil {
+		return errors.Join(fmt.Errorf("clone the restored data: %w", err), bootstrap.Discard(scratch))
+	}
+	return nil
+}
+
+// discardStaged frees the space of a restore Job that was killed, once the instance gets its data in another way.
+func discardStaged(m *Manager) {
+	if err := staging.Clear(m.cfg.Paths.Staging()); err != nil {
+		m.log.Error(err, "Failed to free the space of an unfinished restore")
 	}
 }
 

@@ -19,8 +19,9 @@ const (
 	StageUploading   = "Uploading"
 	StageDownloading = "Downloading"
 	StageReplaying   = "Replaying"
+	StageFlushing    = "Flushing"
 	StagePruning     = "Pruning"
-	// StageServing means that a restore is verified and can be cloned.
+	// StageServing means that a restore is verified and an instance can take it.
 	StageServing = "Serving"
 )
 
@@ -36,6 +37,8 @@ type Status struct {
 	Donor string `json:"donor,omitempty"`
 	// NeedsSnapshot is set together with Error.
 	NeedsSnapshot *SnapshotRequest `json:"needsSnapshot,omitempty"`
+	// NeedsTemporaryVolume is why a restore has failed on the volume of an instance, and may succeed on another.
+	NeedsTemporaryVolume string `json:"needsTemporaryVolume,omitempty"`
 
 	Backup  *BackupResult   `json:"backup,omitempty"`
 	Restore *RestoreResult  `json:"restore,omitempty"`
@@ -88,6 +91,16 @@ type RestoreResult struct {
 	Tables int `json:"tables,omitempty"`
 	// Warning names the backups that could not be used, and what may make the cluster answer differently than the source.
 	Warning string `json:"warning,omitempty"`
+
+	Timing RestoreTiming `json:"timing,omitzero"`
+}
+
+// RestoreTiming is how long it took to restore a full backup of a stored size, and to replay transactions on it.
+type RestoreTiming struct {
+	BackupBytes  int64         `json:"backupBytes"`
+	Backup       time.Duration `json:"backup"`
+	Transactions int64         `json:"transactions"`
+	Replay       time.Duration `json:"replay"`
 }
 
 // ArchiveStatus is the state of the archiver.
@@ -126,6 +139,7 @@ func (s Status) TerminationMessage() []byte {
 func (s Status) shortened(limit int) Status {
 	const bytesPerItem = 40
 	s.Error, s.Archive, s.Retrying, s.Import = truncate(s.Error, limit), nil, nil, nil
+	s.NeedsTemporaryVolume = truncate(s.NeedsTemporaryVolume, limit)
 	if s.Backup != nil {
 		b := *s.Backup
 		b.GTIDSet = truncate(b.GTIDSet, limit)
@@ -160,6 +174,11 @@ func truncate(text string, limit int) string {
 		return text
 	}
 	return strings.ToValidUTF8(text[:limit], "") + "..."
+}
+
+// NeedsOtherVolume reports whether the operator is to replace the Job with one that has another work volume.
+func (s Status) NeedsOtherVolume() bool {
+	return s.NeedsSnapshot != nil || s.NeedsTemporaryVolume != ""
 }
 
 // ParseStatus reads a termination message or an HTTP response. ok is false for any other text, such as the log lines

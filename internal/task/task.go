@@ -32,7 +32,7 @@ const (
 	KindDelete Kind = "delete"
 	// KindArchive archives binlogs until it is stopped.
 	KindArchive Kind = "archive"
-	// KindRestore restores into the work directory and offers the result as a clone donor until it is stopped.
+	// KindRestore restores into the work directory and offers the result to the first instance until it is stopped.
 	KindRestore Kind = "restore"
 	// KindDrill restores into the work directory, checks every table and exits.
 	KindDrill Kind = "drill"
@@ -177,11 +177,17 @@ type Restore struct {
 	Current string `json:"current,omitempty"`
 	// AnyNamespace allows Source to be found in another namespace's directory if Namespace does not have it.
 	AnyNamespace bool `json:"anyNamespace,omitempty"`
+	// Staged means that WorkDir is the staging directory of the first instance's volume. The verified data is offered
+	// there, and not on Port.
+	Staged bool `json:"staged,omitempty"`
 	// Port is where the verified data is offered.
 	Port int `json:"port,omitempty"`
 	// OwnerPasswordFile holds the password that the application's account gets.
 	OwnerPasswordFile string `json:"ownerPasswordFile,omitempty"`
 }
+
+// Staged reports whether the task is a restore into the volume of an instance.
+func (t Task) Staged() bool { return t.Restore != nil && t.Restore.Staged }
 
 // Encode returns the task as the value of an environment variable. Dollar signs are escaped, because the kubelet would
 // expand $(NAME) in a database name or a path.

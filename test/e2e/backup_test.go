@@ -127,8 +127,12 @@ func TestCoreBackupUndoesADroppedTable(t *testing.T) {
 	before := undoDrop(t, c, a)
 	// The point is on the timeline that the first restore has replaced.
 	copied := mysqlv1.RestoreObject{Database: a.write(t, "SELECT DATABASE()"), Table: "t", AsTable: "copy"}
+	other := beginRecovery(t, c.Namespace, "other", mysqlv1.RecoverySpec{
+		StoragePath: storagePath, SourceCluster: c.Name, Target: &mysqlv1.RecoveryTarget{Time: before},
+	})
 	finishes(t, beginTableRestore(t, c, before, copied), mysqlv1.OperationCompleted, "1 table with 2 rows")
 	a.expect(t, "SELECT GROUP_CONCAT(id ORDER BY id) FROM copy", "1,2")
+	application(t, ready(t, other, backupTimeout)).expect(t, listRows, "1,2")
 }
 
 // The cluster uses the default backup PVC, which is on one node only.

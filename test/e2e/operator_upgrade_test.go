@@ -41,6 +41,7 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	t.Run("clusters that have opted in restart", images.restartsOptedInClusters)
 	t.Run("binlog archiving", images.duringArchiving)
 	t.Run("a rolling update", images.duringARollingUpdate)
+	t.Run("a restore into a new cluster", images.duringARecovery)
 	for _, step := range []mysqlv1.RestoreStep{mysqlv1.RestorePreparing, mysqlv1.RestoreStopping, mysqlv1.RestoreLoading} {
 		t.Run("a restore in the step "+string(step), func(t *testing.T) { images.duringARestore(t, step) })
 	}
@@ -136,6 +137,16 @@ func (images operatorImages) duringARestore(t *testing.T, step mysqlv1.RestoreSt
 	a.expect(t, "SELECT GROUP_CONCAT(id) FROM t", "1")
 	equalSets(t, ready(t, c, backupTimeout))
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
+}
+
+func (images operatorImages) duringARecovery(t *testing.T) {
+	images.installPrevious(t)
+	c, from := sourceWithRows(t)
+	restored := beginRecovery(t, c.Namespace, "restored", from)
+	images.upgradeWhile(t, restored, func(s mysqlv1.MySQLClusterStatus) bool {
+		return s.Restore != nil && s.Restore.Step == mysqlv1.RestorePreparing && s.Restore.Message != "starting the restore Job"
+	})
+	application(t, ready(t, restored, backupTimeout)).expect(t, listRows, "1,2")
 }
 
 // The previous release takes the only backup. Every point from it onwards stays restorable under this release.

@@ -176,6 +176,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RestoreObjectApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestorePoint"):
 		return &apiv1.RestorePointApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RestoreTiming"):
+		return &apiv1.RestoreTimingApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestStatus"):
 		return &apiv1.RestStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RevisionStatus"):

@@ -40,7 +40,7 @@ func (r Runner) Run(ctx context.Context) error {
 	return err
 }
 
-func (r Runner) dispatch(ctx context.Context) (err error) {
+func (r Runner) dispatch(ctx context.Context) error {
 	if r.Task.Kind == task.KindTablesCleanup {
 		return r.dropStaging(ctx)
 	}
@@ -48,10 +48,22 @@ func (r Runner) dispatch(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	return r.inWorkDir(func(r Runner) error { return r.runOn(ctx, copies) })
+}
+
+// inWorkDir runs work with a directory of its own on the work volume.
+func (r Runner) inWorkDir(work func(Runner) error) (err error) {
+	if r.Task.Staged() {
+		return r.inStaging(work)
+	}
 	if r.Task.WorkDir, err = os.MkdirTemp(r.Task.WorkDir, "task"); err != nil {
 		return fmt.Errorf("create work directory: %w", err)
 	}
 	defer func() { _ = os.RemoveAll(r.Task.WorkDir) }() // the volume is deleted with the pod anyway
+	return work(r)
+}
+
+func (r Runner) runOn(ctx context.Context, copies []*repository.Repository) error {
 	switch r.Task.Kind {
 	case task.KindBackup:
 		return r.backup(ctx, copies)

@@ -6,8 +6,7 @@ import (
 	"context"
 	"fmt"
 	"path/filepath"
-	"strings"
-	"syscall"
+	"regexp"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
@@ -27,6 +26,7 @@ type restoration struct {
 	// builds counts the plans whose data has been downloaded.
 	builds   int
 	warnings []string
+	timing   task.RestoreTiming
 	// numbered are the tables to which the replay has added AUTO_INCREMENT values.
 	numbered []autonumber.Table
 	// usedSnapshot is true once the data of a work volume from a snapshot has been taken, and snapshotRejection is why
@@ -78,9 +78,11 @@ func (w *restoration) warn(warning string) {
 	w.warnings = append(w.warnings, warning)
 }
 
+var fullVolume = regexp.MustCompile(`(?i)no space left on device|the table '.*' is full|disk (is )?full|no more space left`)
+
 // volumeIsFull compares the text of the error, because mysqld reports it that way.
 func volumeIsFull(err error) bool {
-	return strings.Contains(strings.ToLower(err.Error()), syscall.ENOSPC.Error())
+	return fullVolume.MatchString(err.Error())
 }
 
 // explainFullVolume adds the remedy if the data does not fit.
@@ -88,8 +90,7 @@ func explainFullVolume(err error) error {
 	if err == nil || !volumeIsFull(err) {
 		return err
 	}
-	return task.Permanent(fmt.Errorf("the backup and its binlogs do not fit on the restore Job's volume, which has the "+
-		"size of an instance's; increase spec.storage.size: %w", err))
+	return task.Permanent(fmt.Errorf("the restored data does not fit on the Job's volume; increase spec.storage.size: %w", err))
 }
 
 func (r Runner) request() (plan.Request, error) {

@@ -22,7 +22,7 @@ import (
 
 // donorFlags let the cluster's instances clone the restored server.
 func (w *restoration) donorFlags() ([]string, error) {
-	if w.Task.Kind != task.KindRestore {
+	if w.Task.Kind != task.KindRestore || w.Task.Staged() {
 		return nil, nil
 	}
 	credentials, err := source.ReadCredentials(w.Task.Cluster.CredentialsDir)
@@ -34,7 +34,7 @@ func (w *restoration) result() (*task.RestoreResult, error) {
 	size, err := datadir.Size(w.directory)
 	return &task.RestoreResult{
 		Timeline: w.plan.Timeline, SnapshotID: base.ID, GTIDSet: w.plan.Set.String(), DataBytes: size,
-		Database: base.Database, Owner: base.Owner, Warning: strings.Join(w.warnings, "; "),
+		Database: base.Database, Owner: base.Owner, Warning: strings.Join(w.warnings, "; "), Timing: w.timing,
 	}, err
 }
 
@@ -64,12 +64,23 @@ func (w *restoration) serve(ctx context.Context, server *tempserver.Server) erro
 	if err != nil {
 		return err
 	}
+	return w.offer(ctx, server, result)
+}
+
+func (w *restoration) offer(ctx context.Context, server *tempserver.Server, result *task.RestoreResult) error {
+	lost := server.Exited()
+	if w.Task.Staged() {
+		if err := w.publish(ctx, server); err != nil {
+			return err
+		}
+		lost = nil
+	}
 	w.Report.Update(func(s *task.Status) { s.Restore = result })
 	w.begin(task.StageServing, 0)
 	select {
 	case <-ctx.Done():
 		return nil
-	case <-server.Exited():
+	case <-lost:
 		if ctx.Err() != nil {
 			return nil //nolint:nilerr // the end of the context killed the server
 		}

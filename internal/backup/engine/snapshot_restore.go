@@ -24,6 +24,10 @@ func (w *restoration) recoverSnapshot(ctx context.Context, base plan.Manifest) (
 	if base.VolumeSnapshot == nil {
 		return gtid.Set{}, task.Permanent(fmt.Errorf("the manifest of backup %s names no VolumeSnapshot", base.ID))
 	}
+	if w.Task.Staged() {
+		w.pin.outlive = true
+		return gtid.Set{}, errStagedSnapshot
+	}
 	snapshots, err := task.ReadSnapshots(w.Task.SnapshotsFile)
 	if err != nil {
 		return gtid.Set{}, err
@@ -81,7 +85,7 @@ func (w *restoration) volume() string { return filepath.Dir(w.Task.WorkDir) }
 // clearVolume deletes the donor's marker and whatever else it had beside its data directory.
 func (w *restoration) clearVolume() error {
 	var errs []error
-	for _, name := range []string{naming.DirManager, naming.DirIncoming, naming.DirScratch, naming.DirBeforeRestore} {
+	for _, name := range []string{naming.DirManager, naming.DirIncoming, naming.DirScratch, naming.DirBeforeRestore, naming.DirStaging} {
 		errs = append(errs, os.RemoveAll(filepath.Join(w.volume(), name)))
 	}
 	return errors.Join(errs...)

@@ -43,7 +43,7 @@ func (r Runner) supervise(ctx context.Context) error {
 	}
 	return watchdog.Run(ctx, sample, func(ctx context.Context) error {
 		if r.Task.Site != nil {
-			return explainFullVolume(r.copySite(ctx))
+			return explainFullVolume(r.inWorkDir(func(r Runner) error { return r.copySite(ctx) }))
 		}
 		if r.Task.Kind == task.KindIndexCreate {
 			return r.createIndex(ctx)
@@ -68,13 +68,19 @@ func (r Runner) measureVolume() {
 		return
 	}
 	var volume *task.Volume
-	var stat unix.Statfs_t
-	if store := r.Task.Stores[0]; unix.Statfs(store.Mount, &stat) == nil && stat.Blocks > 0 {
-		//nolint:gosec // no file system has 2^63 bytes or inodes
-		volume = &task.Volume{
-			Path: store.Path, Bytes: int64(stat.Blocks) * linux.BlockSize(&stat), FreeBytes: int64(stat.Bavail) * linux.BlockSize(&stat),
-			Inodes: int64(stat.Files), FreeInodes: int64(stat.Ffree),
-		}
+	if measured, err := measure(r.Task.Stores[0].Mount); err == nil && measured.Bytes > 0 {
+		measured.Path, volume = r.Task.Stores[0].Path, &measured
 	}
 	r.Report.Update(func(s *task.Status) { s.Volume = volume })
+}
+
+// measure returns the space of the file system that holds a path.
+func measure(path string) (task.Volume, error) {
+	var stat unix.Statfs_t
+	err := unix.Statfs(path, &stat)
+	//nolint:gosec // no file system has 2^63 bytes or inodes
+	return task.Volume{
+		Bytes: int64(stat.Blocks) * linux.BlockSize(&stat), FreeBytes: int64(stat.Bavail) * linux.BlockSize(&stat),
+		Inodes: int64(stat.Files), FreeInodes: int64(stat.Ffree),
+	}, err
 }

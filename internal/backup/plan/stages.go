@@ -30,6 +30,20 @@ func (r Restore) BaseVariables() map[string]string {
 	return nil
 }
 
+// ReplayBytes measures the input of the replay: the length of the backups that hold binlogs, and the stored size of the
+// segments, whose length is not known before they are read.
+func (r Restore) ReplayBytes() (bytes int64) {
+	for _, backup := range r.replayed() {
+		bytes += backup.DataSize
+	}
+	for _, binlogs := range r.Binlogs {
+		for _, segment := range binlogs.Segments {
+			bytes += segment.Size
+		}
+	}
+	return bytes
+}
+
 // Stages divides what follows the full backup where the variables change. There is always one stage, which may have
 // nothing to replay. A backup or a run without a record continues the stage before it.
 func (r Restore) Stages(base map[string]string) []Stage {

@@ -5,76 +5,76 @@ package replay
 import (
 	"context"
 	"database/sql"
-	"errors"
 	"fmt"
-	"runtime"
-	"strconv"
+	"os"
+	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
-	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
 const (
 	pollInterval = 50 * time.Millisecond
 	// stallTimeout is how long the applier may be idle while transactions are missing. A statement that is still
 	// running, such as a long ALTER TABLE, is not a stall.
-	stallTimeout   = 30 * time.Second
-	cleanupTimeout = time.Minute
+	stallTimeout = 30 * time.Second
 
-	minWorkers, maxWorkers = 4, 16
-
-	forChannel = ` FOR CHANNEL '` + channel + `'`
+	// relayLogBase and channel determine the file names. They differ from an instance's, so that replication metadata
+	// which was cloned with the data never refers to these files.
+	relayLogBase = "replay"
+	channel      = "restore"
+	forChannel   = ` FOR CHANNEL '` + channel + `'`
+	// emptyChannel creates the channel, or deletes its relay logs. Unlike RESET REPLICA, it keeps the temporary tables of
+	// sessions that logged statements. The receiver is never started, so the host is never contacted. Auto-positioning
+	// keeps the applier from looking for gaps by the positions of events, which are those of many files.
+	emptyChannel = `CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'archive.invalid', SOURCE_AUTO_POSITION = 1` + forChannel
 )
 
-// ServerFlags returns the options that the server needs for Apply, in addition to gtid_mode=ON, skip-log-bin and
-// skip-replica-start. They give up durability, so the data is usable only while the server runs or after a clean
-// shutdown.
-func ServerFlags() []string {
-	return []string{
-		"--relay-log=" + relayLogBase,
-		"--relay-log-index=" + relayLogBase + ".index",
-		// Without this, transactions whose server_id equals that of the temporary server would be skipped.
-		"--replicate-same-server-id",
-		"--replica-parallel-workers=" + strconv.Itoa(min(max(2*runtime.GOMAXPROCS(0), minWorkers), maxWorkers, int(tempserver.Budget().Workers))),
-		// Dependencies still order conflicting transactions, and no client reads the states in between.
-		"--replica-preserve-commit-order=OFF",
-		"--replica-checkpoint-group=8192",
-		"--innodb-flush-log-at-trx-commit=0",
-		// With few workers, dedicated redo log threads only add context switches.
-		"--innodb-log-writer-threads=OFF",
-	}
+// openChannel also turns the redo log off, which a crash has no use for: the restore then starts again.
+func (r Replay) openChannel(ctx context.Context) error {
+	return execute(ctx, r.DB, `RESET REPLICA ALL`, emptyChannel, `ALTER INSTANCE DISABLE INNODB REDO_LOG`)
 }
 
-// Apply applies a closed log and returns when gtid_executed contains all of it. progress, which may be nil, receives
-// the estimated number of applied bytes. An error of the applier is permanent. However Apply ends, it removes all
-// replication channels and the relay logs.
-func (l *Log) Apply(ctx context.Context, db *sql.DB, progress func(done, total int64)) (err error) {
-	if !errors.Is(l.err, errLogClosed) {
-		return errors.Join(errors.New("the relay log is incomplete"), l.err)
-	}
-	defer func() { err = errors.Join(err, l.cleanUp(ctx, db)) }()
-	if l.files == 0 {
-		return nil
-	}
-	// The receiver is never started, so the host is never contacted.
-	err = execute(ctx, db, `RESET REPLICA ALL`,
-		`CHANGE REPLICATION SOURCE TO SOURCE_HOST = 'archive.invalid', RELAY_LOG_FILE = './`+fileName(1)+
-			`', RELAY_LOG_POS = 4`+forChannel,
-		`START REPLICA SQL_THREAD`+forChannel)
-	if err != nil {
+func (r Replay) closeChannel(ctx context.Context) error {
+	return execute(ctx, r.DB, `RESET REPLICA ALL`, `ALTER INSTANCE ENABLE INNODB REDO_LOG`)
+}
+
+// apply returns when gtid_executed contains a closed batch, and its file is deleted.
+func (r Replay) apply(ctx context.Context, b *batch, progress func(share float64)) error {
+	transactions := b.transactions.Set()
+	if err := r.start(ctx, b.file.Name()); err != nil {
 		return fmt.Errorf("start the applier: %w", err)
 	}
-	if progress == nil {
-		progress = func(int64, int64) {}
+	if err := await(ctx, r.DB, transactions, progress); err != nil {
+		return err
 	}
-	return l.wait(ctx, db, progress)
+	if err := awaitPurge(ctx, r.DB, transactions.Count()); err != nil {
+		return err
+	}
+	return execute(ctx, r.DB, `STOP REPLICA`+forChannel, emptyChannel)
 }
 
-func (l *Log) wait(ctx context.Context, db *sql.DB, progress func(done, total int64)) error {
-	added := l.Added()
+// start replaces the first relay log of the empty channel. A channel that was created on existing files would scan them
+// as after a crash, and silently drop a final FLUSH or XA PREPARE, and everything after a repeated XID.
+func (r Replay) start(ctx context.Context, file string) error {
+	if err := execute(ctx, r.DB, `FLUSH RELAY LOGS`+forChannel); err != nil {
+		return err
+	}
+	index, err := os.ReadFile(filepath.Join(r.Datadir, relayLogBase+"-"+channel+".index"))
+	if err != nil {
+		return err
+	}
+	first, _, _ := strings.Cut(string(index), "\n")
+	if err := os.Rename(file, filepath.Join(r.Datadir, filepath.Base(first))); err != nil {
+		return err
+	}
+	return execute(ctx, r.DB, `START REPLICA SQL_THREAD`+forChannel)
+}
+
+func await(ctx context.Context, db *sql.DB, added gtid.Set, progress func(share float64)) error {
 	active, lastCount := time.Now(), int64(0)
 	for {
 		state, err := readApplier(ctx, db)
@@ -82,7 +82,7 @@ func (l *Log) wait(ctx context.Context, db *sql.DB, progress func(done, total in
 			return fmt.Errorf("read the state of the applier: %w", err)
 		}
 		missing := added.Subtract(state.executed)
-		progress(l.size-int64(float64(l.size)*float64(missing.Count())/float64(added.Count())), l.size)
+		progress(1 - float64(missing.Count())/float64(added.Count()))
 		if missing.IsEmpty() {
 			return nil
 		}
@@ -106,13 +106,16 @@ type applier struct {
 }
 
 func readApplier(ctx context.Context, db *sql.DB) (applier, error) {
-	// A worker's error names the cause, whereas the coordinator's only refers to the worker.
-	const workers = ` FROM performance_schema.replication_applier_status_by_worker w WHERE w.CHANNEL_NAME = c.CHANNEL_NAME`
-	const query = `SELECT SERVICE_STATE = 'ON',
-			PROCESSING_TRANSACTION <> '' OR EXISTS (SELECT 1` + workers + ` AND w.APPLYING_TRANSACTION <> ''),
-			COALESCE((SELECT MAX(w.LAST_ERROR_MESSAGE)` + workers + ` AND w.LAST_ERROR_NUMBER <> 0), LAST_ERROR_MESSAGE),
+	// A worker's error names the cause, whereas the coordinator's only refers to the worker. The coordinator has no row
+	// while the workers are being stopped.
+	const workers = ` FROM performance_schema.replication_applier_status_by_worker w WHERE w.CHANNEL_NAME = a.CHANNEL_NAME`
+	const query = `SELECT a.SERVICE_STATE = 'ON',
+			COALESCE(PROCESSING_TRANSACTION, '') <> '' OR EXISTS (SELECT 1` + workers + ` AND w.APPLYING_TRANSACTION <> ''),
+			COALESCE((SELECT MAX(w.LAST_ERROR_MESSAGE)` + workers + ` AND w.LAST_ERROR_NUMBER <> 0), LAST_ERROR_MESSAGE, ''),
 			@@GLOBAL.gtid_executed
-		FROM performance_schema.replication_applier_status_by_coordinator c WHERE CHANNEL_NAME = '` + channel + `'`
+		FROM performance_schema.replication_applier_status a
+			LEFT JOIN performance_schema.replication_applier_status_by_coordinator USING (CHANNEL_NAME)
+		WHERE a.CHANNEL_NAME = '` + channel + `'`
 	var a applier
 	var executed []byte
 	if err := db.QueryRowContext(ctx, query).Scan(&a.running, &a.busy, &a.lastError, &executed); err != nil {
@@ -136,19 +139,10 @@ func (a applier) failure(missing gtid.Set, idle time.Duration) error {
 	return nil
 }
 
-func (l *Log) cleanUp(ctx context.Context, db *sql.DB) error {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
-	defer cancel()
-	if err := execute(ctx, db, `STOP REPLICA`, `RESET REPLICA ALL`); err != nil {
-		return fmt.Errorf("remove the replication channel: %w", err)
-	}
-	return l.removeFiles()
-}
-
 func execute(ctx context.Context, db *sql.DB, statements ...string) error {
 	for _, statement := range statements {
 		if _, err := db.ExecContext(ctx, statement); err != nil {
-			return err
+			return fmt.Errorf("%s: %w", statement, err)
 		}
 	}
 	return nil

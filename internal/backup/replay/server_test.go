@@ -4,6 +4,7 @@ package replay
 
 import (
 	"bytes"
+	"context"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -45,12 +46,15 @@ func start(t *testing.T, datadir string, flags ...string) (*mysqld.Server, *sql.
 	return server, db
 }
 
-// everyKind writes each kind of transaction that a binlog can hold.
+// everyKind writes each kind of transaction that a binlog can hold. FILLER stands for one that ends a batch.
 const everyKind = `CREATE DATABASE d; USE d;
 	CREATE TABLE t (id INT PRIMARY KEY, v LONGBLOB);
 	CREATE TABLE counters (id INT PRIMARY KEY, n BIGINT); INSERT INTO counters VALUES (0, 0), (1, 0), (2, 0), (3, 0);
 	CREATE TABLE plain (id INT PRIMARY KEY) ENGINE = MyISAM; INSERT INTO plain VALUES (1);
-	INSERT INTO t VALUES (1, REPEAT('x', 17 << 20));
+	XA START 'b'; INSERT INTO t VALUES (5, 'spans batches'); XA END 'b'; XA PREPARE 'b';
+	INSERT INTO t VALUES (1, REPEAT('x', 17 << 20)); XA COMMIT 'b';
+	SET binlog_format = STATEMENT; CREATE TEMPORARY TABLE spans (id INT); INSERT INTO spans VALUES (6);
+	FILLER INSERT INTO t SELECT id, 'temporary' FROM spans; DROP TEMPORARY TABLE spans; SET binlog_format = ROW;
 	CREATE TABLE copy AS SELECT * FROM counters;
 	XA START 'a'; INSERT INTO t VALUES (2, 'xa'); XA END 'a'; XA PREPARE 'a'; XA COMMIT 'a';
 	SET binlog_transaction_compression = ON; INSERT INTO t VALUES (3, REPEAT('y', 100000));
@@ -97,19 +101,39 @@ func readBinlogs(t *testing.T, datadir string) (files [][]byte) {
 	return files
 }
 
-func writeLog(t *testing.T, datadir string, wanted gtid.Set, files [][]byte) *Log {
+const testBatch = 1 << 20
+
+func startTarget(t *testing.T, datadir string) (*mysqld.Server, Replay) {
 	t.Helper()
-	log, err := NewLog(datadir, wanted)
-	must(t, err)
-	log.maxFileSize = 1 << 20
-	for _, file := range files {
-		must(t, log.Add(bytes.NewReader(file)))
+	target, db := start(t, datadir, append(ServerFlags(1<<30), "--skip-log-bin")...)
+	t.Cleanup(func() { target.Kill(t) })
+	return target, Replay{DB: db, Datadir: datadir, BatchBytes: testBatch, Statement: func(binlog.Statement) {}}
+}
+
+// run replays files, and checks the progress and the result unless it fails.
+func run(t *testing.T, r Replay, wanted gtid.Set, files ...[]byte) error {
+	t.Helper()
+	var read, done int64
+	r.Wanted, r.Position = wanted, func() int64 { return read }
+	r.Progress = func(position int64) {
+		if position < done {
+			t.Errorf("the progress fell from %d to %d", done, position)
+		}
+		done = position
 	}
-	must(t, log.Close())
-	if !log.Added().Equal(wanted) {
-		t.Fatalf("Added() = %s, want %s", log.Added(), wanted)
+	applied, err := r.Run(t.Context(), func(_ context.Context, add func(io.Reader) error) error {
+		for _, file := range files {
+			if err := add(bytes.NewReader(file)); err != nil {
+				return err
+			}
+			read += int64(len(file))
+		}
+		return nil
+	})
+	if err == nil && (!applied.Equal(wanted) || done != read && !wanted.IsEmpty()) {
+		t.Errorf("applied %s and %d bytes, want %s and %d", applied, done, wanted, read)
 	}
-	return log
+	return err
 }
 
 func TestReplayReproducesSource(t *testing.T) {
@@ -123,7 +147,7 @@ func TestReplayReproducesSource(t *testing.T) {
 
 	began := time.Now()
 	source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
-	source.Query(t, everyKind)
+	source.Query(t, strings.Replace(everyKind, "FILLER", "INSERT INTO t VALUES (7, '"+strings.Repeat("f", testBatch)+"');", 1))
 	writeConcurrently(t, source)
 	executed := func() gtid.Set { return gtid.MustParse(source.Query(t, `SELECT @@gtid_executed`)) }
 	wanted, wantedState := executed(), source.Query(t, state)
@@ -151,49 +175,26 @@ func TestReplayReproducesSource(t *testing.T) {
 			t.Errorf("Scan found %d transactions %s, want %s", len(ids), got, all)
 		}
 	})
-	t.Run("damage is refused", func(t *testing.T) { checkDamage(t, files[len(files)-1], all) })
 
-	// Overlapping runs repeat transactions.
-	log := writeLog(t, targetDir, wanted, slices.Concat(files[:2], files))
-	t.Run("relay logs are valid", func(t *testing.T) {
-		for number := 2; number <= log.files; number++ {
-			path := filepath.Join(targetDir, fileName(number))
-			must(t, mysqld.Binlog(t, path, io.Discard))
-			file, err := os.ReadFile(path)
-			must(t, err)
-			err = Scan(bytes.NewReader(file), func(plan.Transaction) {})
-			must(t, err)
-		}
-	})
-	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
-	defer func() { must(t, db.Close()); target.Kill(t) }()
-	checkClean := func() {
-		t.Helper()
-		left, err := filepath.Glob(filepath.Join(targetDir, relayLogBase+"*"))
-		if channels := target.Query(t, `SHOW REPLICA STATUS`); err != nil || len(left) > 0 || channels != "" {
-			t.Errorf("Apply left the files %v (%v) and the channels %q", left, err, channels)
-		}
-	}
-	var done, total int64
-	must(t, log.Apply(t.Context(), db, func(d, n int64) { done, total = d, n }))
+	target, r := startTarget(t, targetDir)
+	must(t, run(t, r, wanted, slices.Concat(files[:2], files)...)) // overlapping runs repeat transactions
 	if got := target.Query(t, state); got != wantedState {
 		t.Errorf("the target has\n%s\nwant\n%s", got, wantedState)
 	}
-	if done != total || total < 17<<20 {
-		t.Errorf("the last progress is %d of %d bytes", done, total)
+	left, err := filepath.Glob(filepath.Join(targetDir, relayLogBase+"-*"))
+	if got := target.Query(t, `SHOW REPLICA STATUS; SHOW STATUS LIKE 'Innodb_redo_log_enabled'`); err != nil || len(left) > 0 || got != "Innodb_redo_log_enabled\tON" {
+		t.Errorf("the replay left the files %v (%v) and the state %q", left, err, got)
 	}
-	checkClean()
+	must(t, run(t, r, gtid.Set{}, files...))
+	t.Run("damage is refused", func(t *testing.T) { checkDamage(t, r, files[len(files)-1], all.Subtract(wanted)) })
 
-	must(t, writeLog(t, targetDir, gtid.Set{}, files).Apply(t.Context(), db, nil))
 	target.Query(t, `DROP TABLE d.plain`)
-	err = writeLog(t, targetDir, drop, files).Apply(t.Context(), db, nil)
-	if !task.IsPermanent(err) || !strings.Contains(err.Error(), "d.plain") {
-		t.Errorf("Apply() of a failing transaction = %v, want a permanent error that names the table", err)
+	if err = run(t, r, drop, files...); !task.IsPermanent(err) || !strings.Contains(err.Error(), "d.plain") {
+		t.Errorf("the replay of a failing transaction = %v, want a permanent error that names the table", err)
 	}
-	checkClean()
 }
 
-func checkDamage(t *testing.T, file []byte, all gtid.Set) {
+func checkDamage(t *testing.T, r Replay, file []byte, wanted gtid.Set) {
 	t.Helper()
 	flip := func(at int) []byte {
 		damaged := bytes.Clone(file)
@@ -212,10 +213,8 @@ func checkDamage(t *testing.T, file []byte, all gtid.Set) {
 		if err := Scan(bytes.NewReader(damaged), func(plan.Transaction) {}); !errors.Is(err, binlog.ErrDamaged) {
 			t.Errorf("%s: Scan() = %v, want ErrDamaged", name, err)
 		}
-		log, err := NewLog(t.TempDir(), all)
-		must(t, err)
-		if log.Add(bytes.NewReader(damaged)) == nil || log.Close() == nil || log.Apply(t.Context(), nil, nil) == nil {
-			t.Errorf("%s: the log accepted the damaged file", name)
+		if err := run(t, r, wanted, damaged); !errors.Is(err, binlog.ErrDamaged) {
+			t.Errorf("%s: Run() = %v, want ErrDamaged", name, err)
 		}
 	}
 }
@@ -237,10 +236,8 @@ func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
 		source.Stop(t)
 	}
 
-	log := writeLog(t, targetDir, wanted, readBinlogs(t, sourceDir))
-	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
-	defer func() { must(t, db.Close()); target.Kill(t) }()
-	must(t, log.Apply(t.Context(), db, nil))
+	target, r := startTarget(t, targetDir)
+	must(t, run(t, r, wanted, readBinlogs(t, sourceDir)...))
 	if got := target.Query(t, `SELECT COUNT(*) FROM d.t`); got != "200" {
 		t.Errorf("%s rows; want 200", got)
 	}
@@ -267,11 +264,10 @@ func TestReplayAppliesAFinalTransactionWithoutACommitEvent(t *testing.T) {
 	files := readBinlogs(t, sourceDir)
 	source.Kill(t)
 
-	target, db := start(t, targetDir, append(ServerFlags(), "--skip-log-bin")...)
-	defer func() { must(t, db.Close()); target.Kill(t) }()
+	target, r := startTarget(t, targetDir)
 	var applied gtid.Set
 	for _, end := range ends {
-		must(t, writeLog(t, targetDir, end.Subtract(applied), files).Apply(t.Context(), db, nil))
+		must(t, run(t, r, end.Subtract(applied), files...))
 		if applied = gtid.MustParse(target.Query(t, `SELECT @@gtid_executed`)); !applied.Equal(end) {
 			t.Fatalf("the target has %s; want %s", applied, end)
 		}

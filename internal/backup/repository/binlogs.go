@@ -18,6 +18,13 @@ import (
 // aheadLimit is the size up to which a segment is downloaded before its turn.
 const aheadLimit = 1 << 20
 
+// CountingSegments returns a repository that also writes the stored bytes of segments to counter as they are consumed.
+func (r *Repository) CountingSegments(counter io.Writer) *Repository {
+	counting := *r
+	counting.segmentCounter = counter
+	return &counting
+}
+
 // ReadSegments passes the binlog files of consecutive segments to consume, in order. If compaction has replaced some of
 // them, it passes the merged segment instead, which can repeat transactions and have others before and after.
 func (r *Repository) ReadSegments(ctx context.Context, binlogs plan.Binlogs, consume func(binlog io.Reader) error) error {

@@ -45,6 +45,8 @@ type Repository struct {
 	keys  Keys
 	// snapshotsFile is set by WithSnapshots.
 	snapshotsFile string
+	// segmentCounter is set by CountingSegments.
+	segmentCounter io.Writer
 }
 
 // New returns the repository of a source cluster. It does no I/O.

@@ -169,7 +169,7 @@ func (r *Repository) findReplacement(ctx context.Context, timeline string, gone 
 
 func (r *Repository) readSegment(key string, body io.Reader, consume func(io.Reader) error) (plan.SegmentHeader, error) {
 	digest := sha256.New()
-	stored := bufio.NewReader(io.TeeReader(body, digest))
+	stored := bufio.NewReader(io.TeeReader(body, io.MultiWriter(digest, cmp.Or(r.segmentCounter, io.Discard))))
 	header, decodeErr := r.decodeSegment(key, stored, consume)
 	// The checksum comes first: it tells corruption from a wrong key and from an error of the consumer.
 	if _, err := io.Copy(io.Discard, stored); err != nil {

@@ -52,7 +52,9 @@ func (s *state) recordDrill(o taskpod.Observation, completed *metav1.Time) {
 	case o.Succeeded && completed.Equal(s.status.LastVerifiedTime): // It was recorded, and may be outdated since.
 	case o.Succeeded:
 		message := "the latest point was restored and checked"
+		s.status.DrillTiming = mysqlv1.RestoreTiming{}
 		if result != nil {
+			s.status.DrillTiming = taskpod.Timing(result.Timing)
 			message = fmt.Sprintf("the latest point was restored from backup %s and %d tables were checked",
 				result.SnapshotID, result.Tables)
 		}

@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
@@ -62,6 +63,7 @@ func (s *state) updateStatus(rangeWritten time.Time) bool {
 	}).LastFinished()
 	if last != nil && spec.TimeOf(last.Status.CompletionTime).After(spec.TimeOf(s.status.LastSuccessfulTime)) {
 		s.status.LastSuccessfulTime = last.Status.CompletionTime
+		s.countTransactions()
 	}
 	from, to := s.recoverableRange()
 	if from.Equal(s.status.RecoverableFrom) && to.Equal(s.status.RecoverableTo) {
@@ -74,7 +76,24 @@ func (s *state) updateStatus(rangeWritten time.Time) bool {
 		return false
 	}
 	s.status.RecoverableFrom, s.status.RecoverableTo = from, to
+	s.countTransactions()
 	return true
+}
+
+// countTransactions keeps the stored number if the archiver has not reported, or a set in a status is truncated.
+func (s *state) countTransactions() {
+	full, last, archive := s.lastFull(), s.stored().LastFinished(), s.archiver.Status.Archive
+	if full == nil || last == nil || s.archives() && archive == nil {
+		return
+	}
+	latest := last.Status.GTIDSet
+	if archive != nil {
+		latest = archive.GTIDSet
+	}
+	from, errFrom := gtid.Parse(full.Status.GTIDSet)
+	if to, errTo := gtid.Parse(latest); errFrom == nil && errTo == nil {
+		s.status.TransactionsSinceFullBackup = to.Subtract(from).Count()
+	}
 }
 
 // recoverableRange returns the more recent of the ranges that the archiver and the newest backup have seen.
@@ -127,6 +146,13 @@ func (s *state) configuration() *mysqlv1ac.MySQLClusterStatusApplyConfiguration 
 			RecoverableFrom:        s.status.RecoverableFrom,
 			RecoverableTo:          s.status.RecoverableTo,
 		}
+	}
+	if count := s.status.TransactionsSinceFullBackup; count > 0 {
+		status.Backup.WithTransactionsSinceFullBackup(count)
+	}
+	if t := s.status.DrillTiming; t != (mysqlv1.RestoreTiming{}) {
+		status.Backup.WithDrillTiming(mysqlv1ac.RestoreTiming().WithBackupBytes(t.BackupBytes).WithBackupMilliseconds(t.BackupMilliseconds).
+			WithTransactions(t.Transactions).WithReplayMilliseconds(t.ReplayMilliseconds))
 	}
 	return status
 }

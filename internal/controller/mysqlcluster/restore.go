@@ -148,6 +148,7 @@ func initializeOrder(cluster *mysqlv1.MySQLCluster, header *wire.Order, o planne
 	}
 	return &wire.InitializeOrder{Order: header, Restore: &wire.RestoreSource{
 		Host: host, Port: naming.PortMySQL, GtidSet: restore.Point.GTIDSet, DataBytes: restore.Point.DataBytes,
+		Staged: restore.PVC != "",
 	}}, nil
 }
 

@@ -111,6 +111,9 @@ func (r *Reconciler) runJob(ctx context.Context, cluster *mysqlv1.MySQLCluster) 
 	if err := r.Tasks.Prepare(ctx, &pod); err != nil {
 		return taskpod.Observation{}, err
 	}
+	if restore.PVC != "" {
+		return r.startStaged(ctx, pod)
+	}
 	return r.Tasks.StartPod(ctx, pod)
 }
 

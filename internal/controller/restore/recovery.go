@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // needsRecovery reports whether bootstrap.recovery must start. It waits until the planner has found every volume
@@ -33,6 +34,7 @@ func (r *Reconciler) beginRecovery(ctx context.Context, s *state) error {
 	recovery := s.cluster.Spec.Bootstrap.Recovery
 	restore := &mysqlv1.ClusterRestoreStatus{
 		ID: string(s.cluster.UID), Step: mysqlv1.RestorePreparing, Message: "starting the restore Job", From: recovery.DeepCopy(),
+		PVC: naming.PVC(s.cluster.Status.HA.Bootstrapping),
 	}
 	if recovery.Standby && s.cluster.Spec.Sites != nil {
 		restore.From = site.CopySource(s.cluster.Spec.Sites)

@@ -48,10 +48,10 @@ func fromCluster(cluster *mysqlv1.MySQLCluster) *mysqlv1.RecoverySpec {
 	}
 }
 
-// jobName changes with each attempt.
+// jobName changes with each attempt, and with the volume.
 func jobName(cluster *mysqlv1.MySQLCluster) string {
 	r := cluster.Status.Restore
-	return naming.WithSuffix(cluster.Name, "restore-"+naming.ShortHash(r.ID)+"-"+strconv.Itoa(int(r.Attempts)))
+	return naming.WithSuffix(cluster.Name, "restore-"+naming.ShortHash(r.ID+r.PVC)+"-"+strconv.Itoa(int(r.Attempts)))
 }
 
 // jobPod describes the Job of the current attempt. It belongs to the cluster, because the step Loading must finish even

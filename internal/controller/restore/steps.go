@@ -105,12 +105,21 @@ func Advance(before mysqlv1.MySQLClusterStatus, f Facts) mysqlv1.MySQLClusterSta
 	case inPlace && !loading && f.whyAbort() != "":
 		t.abort(f.whyAbort())
 	case waiting(t.restore, f.Now):
-	case f.Job.Finished:
+	default:
+		t.followJob()
+	}
+	return *status
+}
+
+func (t transition) followJob() {
+	switch {
+	case t.whyUnstage() != "":
+		t.unstage()
+	case t.Job.Finished:
 		t.jobFailed()
 	default:
 		t.step()
 	}
-	return *status
 }
 
 func withWarning(message string, point *mysqlv1.RestorePoint) string {
@@ -195,16 +204,13 @@ func (t transition) prepare() {
 			return
 		}
 		r.Step = mysqlv1.RestorePreparing
-		t.say(describeJob(t.Job))
-		if r.Name == "" { // in place, these writes would compete with a failover's, and the MySQLRestore has them
-			r.Progress = taskpod.Progress(t.Job.Status.Progress)
-		}
+		t.reportJob()
 		return
 	}
 	result := t.Job.Status.Restore
 	r.Point = &mysqlv1.RestorePoint{
 		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
-		DataBytes: result.DataBytes, Warning: kube.Truncate(result.Warning, maxMessage),
+		DataBytes: result.DataBytes, Warning: kube.Truncate(result.Warning, maxMessage), Timing: taskpod.Timing(result.Timing),
 	}
 	switch {
 	case r.Name == "":
@@ -233,12 +239,21 @@ func (t transition) awaitCutover() {
 	}
 }
 
-func describeJob(job taskpod.Observation) string {
+func (t transition) reportJob() {
+	t.say(describeJob(t.Job, t.restore.PVC))
+	if t.restore.Name == "" { // in place, these writes would compete with a failover's, and the MySQLRestore has them
+		t.restore.Progress = taskpod.Progress(t.Job.Status.Progress)
+	}
+}
+
+func describeJob(job taskpod.Observation, pvc string) string {
 	switch {
 	case job.Waiting != "":
 		return "waiting for the restore Job: " + job.Waiting
 	case job.Unreachable != "" && !job.Starting:
 		return "the operator cannot reach the restore Job: " + job.Unreachable
+	case pvc != "":
+		return "restoring into PVC " + pvc
 	}
 	return "restoring into a temporary volume"
 }
@@ -302,11 +317,14 @@ func (t transition) beginLoading() {
 
 const (
 	stoppingMessage = "stopping all instances"
-	loadingMessage  = "waiting for an instance to clone the restored data"
+	loadingMessage  = "waiting for an instance to load the restored data"
 )
 
 // load follows a Job that is replaced while the first instance needs it.
 func (t transition) load() {
+	if t.restore.Name == "" && t.restore.Source == "" && t.verified() {
+		t.enter(mysqlv1.RestoreLoading, loadingMessage) // handoverTimeout counts from here
+	}
 	switch {
 	case t.served():
 		// Unlike a restore, another clone of a site has a later set.
@@ -316,17 +334,26 @@ func (t transition) load() {
 		}
 		t.say(describeLoading(t.status))
 	case t.Job.Unreachable == "":
-		t.restore.Source = ""
+		if t.restore.Source = ""; cmp.Or(t.Job.Status.Stage, task.StageStarting) != task.StageStarting {
+			t.reportJob()
+		}
 	}
+}
+
+// isLoading reports whether the first instance works on the restored data.
+func isLoading(status *mysqlv1.MySQLClusterStatus) bool {
+	return slices.ContainsFunc(status.Instances, func(i mysqlv1.InstanceStatus) bool {
+		working := i.State == string(planner.StateInitializing) || i.State == string(planner.StateCloning)
+		return working && status.HA != nil && i.Name == status.HA.Bootstrapping
+	})
 }
 
 // describeLoading says what the first instance does, or passes on what the planner waits for.
 func describeLoading(status *mysqlv1.MySQLClusterStatus) string {
-	cloning := func(i mysqlv1.InstanceStatus) bool {
-		working := i.State == string(planner.StateInitializing) || i.State == string(planner.StateCloning)
-		return working && status.HA != nil && i.Name == status.HA.Bootstrapping
+	if isLoading(status) && status.Restore.PVC != "" {
+		return "the first instance is starting on the restored data"
 	}
-	if slices.ContainsFunc(status.Instances, cloning) {
+	if isLoading(status) {
 		return "the first instance is cloning the restored data"
 	}
 	// With the reason Restoring, the condition repeats the message of the restore.

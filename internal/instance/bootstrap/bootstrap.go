@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/staging"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
@@ -57,6 +58,17 @@ func Initialize(ctx context.Context, l *mysqld.Launcher, database, owner string)
 		return err
 	}
 	return adopt(l.Paths)
+}
+
+// TakeStaged makes the verified data of a restore Job the datadir.
+func TakeStaged(p layout.Paths) error {
+	if err := RemoveLeftovers(p); err != nil {
+		return err
+	}
+	if err := staging.Take(p.Staging(), p.Incoming()); err != nil {
+		return err
+	}
+	return adopt(p)
 }
 
 // adopt renames the complete incoming directory to the datadir.

@@ -35,6 +35,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // envSetup makes this test binary run one manager instead of tests.
@@ -71,6 +72,10 @@ func TestMain(m *testing.M) {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1) //nolint:forbidigo // child process
 		}
+		return
+	}
+	if encoded := os.Getenv(task.Env); encoded != "" { //nolint:forbidigo // as in a pod
+		runJob(encoded, os.Args[1])
 		return
 	}
 	flag.DurationVar(&waitTimeout, "wait", 90*time.Second, "how long a test waits for a state")

@@ -44,6 +44,9 @@ func (p Paths) Incoming() string { return filepath.Join(p.Data, naming.DirIncomi
 // Scratch returns the datadir of the scratch server that receives a clone.
 func (p Paths) Scratch() string { return filepath.Join(p.Data, naming.DirScratch) }
 
+// Staging returns the directory that the restore Job of a new cluster mounts.
+func (p Paths) Staging() string { return filepath.Join(p.Data, naming.DirStaging) }
+
 // Marker returns the marker file.
 func (p Paths) Marker() string { return filepath.Join(p.Data, naming.DirManager, naming.FileMarker) }
 

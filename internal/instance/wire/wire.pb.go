@@ -582,11 +582,13 @@ func (x *InitializeOrder) GetRestore() *RestoreSource {
 
 // RestoreSource is the server of a restore Job. It admits the backup account.
 type RestoreSource struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Host          string                 `protobuf:"bytes,1,opt,name=host,proto3" json:"host,omitempty"`
-	Port          int32                  `protobuf:"varint,2,opt,name=port,proto3" json:"port,omitempty"`
-	GtidSet       string                 `protobuf:"bytes,3,opt,name=gtid_set,json=gtidSet,proto3" json:"gtid_set,omitempty"` // what gtid_executed must be after the clone
-	DataBytes     int64                  `protobuf:"varint,4,opt,name=data_bytes,json=dataBytes,proto3" json:"data_bytes,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Host      string                 `protobuf:"bytes,1,opt,name=host,proto3" json:"host,omitempty"`
+	Port      int32                  `protobuf:"varint,2,opt,name=port,proto3" json:"port,omitempty"`
+	GtidSet   string                 `protobuf:"bytes,3,opt,name=gtid_set,json=gtidSet,proto3" json:"gtid_set,omitempty"` // what gtid_executed must be after the clone
+	DataBytes int64                  `protobuf:"varint,4,opt,name=data_bytes,json=dataBytes,proto3" json:"data_bytes,omitempty"`
+	// staged means that the Job has left the data in the staging directory of the volume; host and port are then ignored.
+	Staged        bool `protobuf:"varint,5,opt,name=staged,proto3" json:"staged,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -647,6 +649,13 @@ func (x *RestoreSource) GetDataBytes() int64 {
 		return x.DataBytes
 	}
 	return 0
+}
+
+func (x *RestoreSource) GetStaged() bool {
+	if x != nil {
+		return x.Staged
+	}
+	return false
 }
 
 type CloneOrder struct {
@@ -2774,13 +2783,14 @@ const file_wire_proto_rawDesc = "" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
 	"\x05owner\x18\x03 \x01(\tR\x05owner\x128\n" +
-	"\arestore\x18\x04 \x01(\v2\x1e.keelson.wire.v1.RestoreSourceR\arestore\"q\n" +
+	"\arestore\x18\x04 \x01(\v2\x1e.keelson.wire.v1.RestoreSourceR\arestore\"\x89\x01\n" +
 	"\rRestoreSource\x12\x12\n" +
 	"\x04host\x18\x01 \x01(\tR\x04host\x12\x12\n" +
 	"\x04port\x18\x02 \x01(\x05R\x04port\x12\x19\n" +
 	"\bgtid_set\x18\x03 \x01(\tR\agtidSet\x12\x1d\n" +
 	"\n" +
-	"data_bytes\x18\x04 \x01(\x03R\tdataBytes\"\xce\x01\n" +
+	"data_bytes\x18\x04 \x01(\x03R\tdataBytes\x12\x16\n" +
+	"\x06staged\x18\x05 \x01(\bR\x06staged\"\xce\x01\n" +
 	"\n" +
 	"CloneOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x14\n" +

@@ -54,6 +54,9 @@ const EnvRestoreReplaces = "KEELSON_RESTORE_REPLACES"
 // DirBeforeRestore is a directory of the data volume. It holds replaced data until the instance has the restored data.
 const DirBeforeRestore = "before-restore"
 
+// DirStaging is the directory of the data volume in which a restore Job builds the data of a new cluster.
+const DirStaging = "staging"
+
 // OwnerRestore is the field owner of status.restore and status.origin.
 const OwnerRestore = "mysql-operator/restore"
 

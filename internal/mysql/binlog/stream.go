@@ -50,20 +50,13 @@ func (f Format) Compatible(other Format) bool {
 // FileHeader returns the start of a binlog file in this format.
 func (f Format) FileHeader() []byte { return append([]byte(Magic), f...) }
 
-// RelayLogHeader returns the start of a relay log file in this format. It includes an empty Previous_gtids event,
-// without which the server would read every earlier relay log when the channel is created.
+// RelayLogHeader returns the start of a relay log file in this format. Like the server's own, it includes a
+// Previous_gtids event.
 func (f Format) RelayLogHeader() []byte {
 	const emptySet = 8
 	event := append(bytes.Clone(f[:headerSize]), make([]byte, emptySet)...)
 	event[typeOffset], event[flagsOffset] = eventPrevious, flagIgnorable
 	return append(f.FileHeader(), f.seal(event)...)
-}
-
-// RotateEvent returns an event that announces the start of a source's binlog file.
-func (f Format) RotateEvent(file string) []byte {
-	event := binary.LittleEndian.AppendUint64(bytes.Clone(f[:headerSize]), uint64(len(Magic)))
-	event[typeOffset], event[flagsOffset] = eventRotate, 0
-	return f.seal(append(event, file...))
 }
 
 // seal sets the size of an event and appends the checksum if the format has one.

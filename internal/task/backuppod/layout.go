@@ -70,7 +70,7 @@ func (p Pod) layout() (*layout, error) {
 		return nil, err
 	}
 	l.addEnv(p.customization(), p.Platform.Proxy)
-	l.task.WorkDir = l.mount(volumeWork, pathWork, p.workVolume())
+	l.task.WorkDir = l.mountWork(p)
 	l.mount(naming.VolumeTmp, naming.PathTmp, emptyDir())
 	l.task.SnapshotsFile = l.mountSnapshots()
 	if p.needsMySQL() {
@@ -227,7 +227,7 @@ func (l *layout) addExternal(external External) {
 }
 
 // workSize returns the size of the work volume, or zero if the task keeps no data directory. A restore needs room for
-// relay logs beside the data.
+// the largest transaction and the copy of a table beside the data.
 func (p Pod) workSize() resource.Quantity {
 	if !p.WorkSize.IsZero() || p.Cluster == nil {
 		return p.WorkSize

@@ -43,6 +43,8 @@ type Pod struct {
 	InstanceSize resource.Quantity
 	// WorkSize replaces the default size of the work volume unless it is zero.
 	WorkSize resource.Quantity
+	// Staging replaces the work volume of a restore unless it is nil.
+	Staging *Staging
 	// Deadline limits the total time of a Job unless it is zero.
 	Deadline time.Duration
 	// Retained keeps a finished Job until the caller or the deletion of its owner deletes it.
@@ -136,7 +138,7 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		EnableServiceLinks:           new(false),
 		SecurityContext:              podSecurity(p.Platform),
 		Volumes:                      files.volumes,
-		Affinity:                     p.affinity(files.pvcs),
+		Affinity:                     p.Staging.onNode(p.affinity(files.pvcs)),
 	}
 	if p.needsMySQL() {
 		install := p.container(naming.ContainerInstall)

@@ -35,6 +35,8 @@ type Observation struct {
 	Status task.Status
 	// Waiting is why the pod does not run yet. It is empty once the task has started.
 	Waiting string
+	// Unplaced is why no node takes the pod, or why it has not started within StartTimeout.
+	Unplaced string
 	// Unreachable is why a running pod did not return its status.
 	Unreachable string
 	// Starting is true if it is still normal for the pod to be Unreachable.
@@ -54,7 +56,9 @@ func (o Observation) WithStartTimeout(job *batchv1.Job, now time.Time) Observati
 	if o.Waiting == "" || now.Sub(job.CreationTimestamp.Time) < StartTimeout {
 		return o
 	}
-	return Failed("the pod of Job %s did not start within %s: %s", job.Name, StartTimeout, o.Waiting)
+	failed := Failed("the pod of Job %s did not start within %s: %s", job.Name, StartTimeout, o.Waiting)
+	failed.Unplaced = failed.Status.Error
+	return failed
 }
 
 // observe returns the state of a Job's task.
@@ -85,7 +89,7 @@ func ObservePod(ctx context.Context, reader client.Reader, fetch Fetcher, pod *c
 		return o, nil
 	}
 	if cause := startupFailure(pod); cause != "" {
-		return Observation{Waiting: cause, normalUntil: normalUntil(pod)}, nil
+		return Observation{Waiting: cause, Unplaced: schedulingFailure(pod), normalUntil: normalUntil(pod)}, nil
 	}
 	// A volume that cannot be mounted is reported only in events.
 	warning, err := latestWarning(ctx, reader, pod.Namespace, pod.UID)

@@ -10,6 +10,7 @@ import (
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -127,6 +128,15 @@ func startupFailure(pod *corev1.Pod) string {
 	return ""
 }
 
+func schedulingFailure(pod *corev1.Pod) string {
+	for _, c := range pod.Status.Conditions {
+		if c.Type == corev1.PodScheduled && c.Reason == corev1.PodReasonUnschedulable {
+			return "the pod cannot be scheduled: " + c.Message
+		}
+	}
+	return ""
+}
+
 func containerFailure(container corev1.ContainerStatus) string {
 	for _, exit := range []*corev1.ContainerStateTerminated{
 		container.State.Terminated, container.LastTerminationState.Terminated,
@@ -149,4 +159,12 @@ func pullAdvice(reason string) string {
 	}
 	return "; for a private registry, including that of the operator's image, add a pull secret to spec.imagePullSecrets " +
 		"of the MySQLCluster or to the pod's ServiceAccount"
+}
+
+// Timing converts the timing of a restore or a drill for a status.
+func Timing(t task.RestoreTiming) mysqlv1.RestoreTiming {
+	return mysqlv1.RestoreTiming{
+		BackupBytes: t.BackupBytes, BackupMilliseconds: t.Backup.Milliseconds(),
+		Transactions: t.Transactions, ReplayMilliseconds: t.Replay.Milliseconds(),
+	}
 }

@@ -8,6 +8,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"net"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -183,6 +184,16 @@ func (s *Server) Kill() {
 	<-s.exited
 	_ = s.DB.Close()
 	_ = os.RemoveAll(s.runDir)
+}
+
+// Abandon kills mysqld after an error. If the connection was lost, it adds the end of the log, which has the cause of a
+// crash.
+func (s *Server) Abandon(cause error) error {
+	s.Kill()
+	if failed, ok := errors.AsType[*net.OpError](cause); ok && failed.Net == "unix" || errors.Is(cause, driver.ErrInvalidConn) {
+		return s.output.Explain("the temporary mysqld exited", cause)
+	}
+	return cause
 }
 
 // Executed returns gtid_executed.

@@ -383,6 +383,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.ClusterBackupStatus
   map:
     fields:
+    - name: drillTiming
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreTiming
     - name: lastSuccessfulTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
@@ -401,6 +404,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: recoverableTo
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: transactionsSinceFullBackup
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.ClusterReference
   map:
     fields:
@@ -440,6 +446,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: progress
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.Progress
+    - name: pvc
+      type:
+        scalar: string
     - name: source
       type:
         scalar: string
@@ -1828,6 +1837,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeline
       type:
         scalar: string
+    - name: timing
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreTiming
     - name: warning
       type:
         scalar: string
@@ -2078,11 +2090,29 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeline
       type:
         scalar: string
+    - name: timing
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RestoreTiming
     - name: warning
       type:
         scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RestoreStep
   scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RestoreTiming
+  map:
+    fields:
+    - name: backupBytes
+      type:
+        scalar: numeric
+    - name: backupMilliseconds
+      type:
+        scalar: numeric
+    - name: replayMilliseconds
+      type:
+        scalar: numeric
+    - name: transactions
+      type:
+        scalar: numeric
 - name: com.github.keelson-dev.mysql-operator.api.v1.RevisionStatus
   map:
     fields:

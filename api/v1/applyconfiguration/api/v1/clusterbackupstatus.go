@@ -26,6 +26,11 @@ type ClusterBackupStatusApplyConfiguration struct {
 	// recoverableTo is the latest time that can be restored. It is updated at most once a minute, and only after
 	// writes, so the archive is usually ahead of it.
 	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
+	// transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
+	// updated together with recoverableTo.
+	TransactionsSinceFullBackup *int64 `json:"transactionsSinceFullBackup,omitempty"`
+	// drillTiming is how long the drill at lastVerifiedTime took to build the data.
+	DrillTiming *RestoreTimingApplyConfiguration `json:"drillTiming,omitempty"`
 }
 
 // ClusterBackupStatusApplyConfiguration constructs a declarative configuration of the ClusterBackupStatus type for use with
@@ -79,5 +84,21 @@ func (b *ClusterBackupStatusApplyConfiguration) WithRecoverableFrom(value metav1
 // If called multiple times, the RecoverableTo field is set to the value of the last call.
 func (b *ClusterBackupStatusApplyConfiguration) WithRecoverableTo(value metav1.Time) *ClusterBackupStatusApplyConfiguration {
 	b.RecoverableTo = &value
+	return b
+}
+
+// WithTransactionsSinceFullBackup sets the TransactionsSinceFullBackup field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the TransactionsSinceFullBackup field is set to the value of the last call.
+func (b *ClusterBackupStatusApplyConfiguration) WithTransactionsSinceFullBackup(value int64) *ClusterBackupStatusApplyConfiguration {
+	b.TransactionsSinceFullBackup = &value
+	return b
+}
+
+// WithDrillTiming sets the DrillTiming field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DrillTiming field is set to the value of the last call.
+func (b *ClusterBackupStatusApplyConfiguration) WithDrillTiming(value *RestoreTimingApplyConfiguration) *ClusterBackupStatusApplyConfiguration {
+	b.DrillTiming = value
 	return b
 }

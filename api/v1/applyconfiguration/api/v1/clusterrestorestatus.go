@@ -32,7 +32,10 @@ type ClusterRestoreStatusApplyConfiguration struct {
 	NextAttemptTime *metav1.Time `json:"nextAttemptTime,omitempty"`
 	// from is the storage path and the target, with backupRef resolved.
 	From *RecoverySpecApplyConfiguration `json:"from,omitempty"`
-	// source is the address of the server that offers the verified data, while there is one.
+	// pvc is the PVC of a new cluster's first instance, if the Job restores directly into it. It is empty if the Job uses
+	// a temporary volume.
+	PVC *string `json:"pvc,omitempty"`
+	// source is the address of the Job that offers the verified data, while there is one.
 	Source *string `json:"source,omitempty"`
 	// closedGTIDSet is the final set of the primary, once it has been closed to writes.
 	ClosedGTIDSet *string `json:"closedGTIDSet,omitempty"`
@@ -115,6 +118,14 @@ func (b *ClusterRestoreStatusApplyConfiguration) WithNextAttemptTime(value metav
 // If called multiple times, the From field is set to the value of the last call.
 func (b *ClusterRestoreStatusApplyConfiguration) WithFrom(value *RecoverySpecApplyConfiguration) *ClusterRestoreStatusApplyConfiguration {
 	b.From = value
+	return b
+}
+
+// WithPVC sets the PVC field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PVC field is set to the value of the last call.
+func (b *ClusterRestoreStatusApplyConfiguration) WithPVC(value string) *ClusterRestoreStatusApplyConfiguration {
+	b.PVC = &value
 	return b
 }
 

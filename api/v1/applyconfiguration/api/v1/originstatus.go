@@ -75,6 +75,14 @@ func (b *OriginStatusApplyConfiguration) WithWarning(value string) *OriginStatus
 	return b
 }
 
+// WithTiming sets the Timing field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Timing field is set to the value of the last call.
+func (b *OriginStatusApplyConfiguration) WithTiming(value *RestoreTimingApplyConfiguration) *OriginStatusApplyConfiguration {
+	b.RestorePointApplyConfiguration.Timing = value
+	return b
+}
+
 // WithTime sets the Time field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Time field is set to the value of the last call.

@@ -21,6 +21,8 @@ type RestorePointApplyConfiguration struct {
 	DataBytes *int64 `json:"dataBytes,omitempty"`
 	// warning names a backup that was unusable, and what may make the cluster answer queries differently than the source.
 	Warning *string `json:"warning,omitempty"`
+	// timing is how long the Job took to build the data.
+	Timing *RestoreTimingApplyConfiguration `json:"timing,omitempty"`
 }
 
 // RestorePointApplyConfiguration constructs a declarative configuration of the RestorePoint type for use with
@@ -74,5 +76,13 @@ func (b *RestorePointApplyConfiguration) WithDataBytes(value int64) *RestorePoin
 // If called multiple times, the Warning field is set to the value of the last call.
 func (b *RestorePointApplyConfiguration) WithWarning(value string) *RestorePointApplyConfiguration {
 	b.Warning = &value
+	return b
+}
+
+// WithTiming sets the Timing field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Timing field is set to the value of the last call.
+func (b *RestorePointApplyConfiguration) WithTiming(value *RestoreTimingApplyConfiguration) *RestorePointApplyConfiguration {
+	b.Timing = value
 	return b
 }

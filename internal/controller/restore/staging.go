@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package restore
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	corev1 "k8s.io/api/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
+)
+
+// This file decides whether the Job of a new cluster can write directly to the first instance's volume (ADR 0087).
+
+// handoverTimeout is how long an instance may leave verified data on its volume unused.
+const handoverTimeout = 3 * time.Minute
+
+// startStaged starts the Job beside the first instance.
+func (r *Reconciler) startStaged(ctx context.Context, pod backuppod.Pod) (taskpod.Observation, error) {
+	status, instance := pod.Cluster.Status, &corev1.Pod{}
+	if ha := status.HA; ha != nil && ha.Bootstrapping != "" && !ha.Bootstrapped {
+		err := r.Tasks.Uncached.Get(ctx, client.ObjectKey{Namespace: pod.Namespace, Name: ha.Bootstrapping}, instance)
+		if client.IgnoreNotFound(err) != nil {
+			return taskpod.Observation{}, fmt.Errorf("get pod %s: %w", ha.Bootstrapping, err)
+		}
+	}
+	if instance.Spec.NodeName == "" || instance.DeletionTimestamp != nil {
+		return taskpod.Observation{Waiting: "the pod of the first instance is not scheduled"}, nil
+	}
+	if reason := whyNotShare(pod, &instance.Spec); reason != "" {
+		return taskpod.Observation{Status: task.Status{NeedsTemporaryVolume: reason}}, nil
+	}
+	pod.Staging = &backuppod.Staging{PVC: status.Restore.PVC, Node: instance.Spec.NodeName}
+	return r.Tasks.StartPod(ctx, pod)
+}
+
+func whyNotShare(pod backuppod.Pod, instance *corev1.PodSpec) string {
+	switch {
+	case clusterstate.ManagerImage(instance) != pod.Platform.OperatorImage:
+		return "the first instance has the instance manager of another release"
+	case !pod.SharesFilesWith(instance):
+		return "the instances have another securityContext than the Job"
+	}
+	return ""
+}
+
+// whyUnstage returns why a restore into the instance's volume must start again on a temporary one, or "".
+func (t transition) whyUnstage() string {
+	r := t.restore
+	switch {
+	case r.PVC == "":
+		return ""
+	case t.Job.Unplaced != "":
+		return "the Job cannot run on the node of the first instance: " + t.Job.Unplaced
+	case r.Step == mysqlv1.RestoreLoading && r.Source != "" && t.Now.Sub(r.StepTime.Time) > handoverTimeout && !isLoading(t.status):
+		return fmt.Sprintf("the first instance has not started on the restored data within %s", handoverTimeout)
+	}
+	return t.Job.Status.NeedsTemporaryVolume
+}
+
+func (t transition) unstage() {
+	t.say("restoring into a temporary volume, because " + t.whyUnstage())
+	t.restore.PVC, t.restore.Source, t.restore.Progress = "", "", nil
+	if t.restore.Step == mysqlv1.RestoreFailed {
+		t.restore.Step = mysqlv1.RestorePreparing
+	}
+}
