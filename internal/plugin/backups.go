@@ -26,7 +26,10 @@ func backupsCommand(open opener) *cobra.Command {
 		Long: `List the MySQLBackups and the recoverable range of one cluster, or of every cluster in the namespace.
 
 The end of the range is updated at most once a minute, so the binlog archive is usually ahead of it. The backups of a
-deleted cluster are listed for as long as their MySQLBackups exist.`,
+deleted cluster are listed for as long as their MySQLBackups exist.
+
+RESTORE TIME estimates how long a Job needs to restore the latest point, at the speed of the last drill or restore. It
+does not include starting pods, or cloning the instances afterwards.`,
 		Example:           "  kubectl mysql backups my-cluster -n shop",
 		Args:              cobra.MaximumNArgs(1),
 		ValidArgsFunction: complete(open, false),
@@ -46,23 +49,25 @@ func (s session) listBackups(ctx context.Context, name string) error {
 	if err := s.api.List(ctx, &backups, client.InNamespace(s.namespace)); err != nil {
 		return fmt.Errorf("list MySQLBackups: %w", err)
 	}
-	var clusters mysqlv1.MySQLClusterList
-	if name == "" {
-		if err := s.api.List(ctx, &clusters, client.InNamespace(s.namespace)); err != nil {
-			return fmt.Errorf("list MySQLClusters: %w", err)
-		}
-	} else {
+	// For one cluster, the others only add the timing of restores from it, so the permission to list them is optional.
+	var all mysqlv1.MySQLClusterList
+	if err := s.api.List(ctx, &all, client.InNamespace(s.namespace)); err != nil && name == "" {
+		return fmt.Errorf("list MySQLClusters: %w", err)
+	}
+	clusters := all.Items
+	if name != "" {
+		clusters = nil
 		backups.Items = slices.DeleteFunc(backups.Items, func(b mysqlv1.MySQLBackup) bool {
 			return b.Spec.MySQLClusterRef.Name != name
 		})
 		switch cluster, err := s.cluster(ctx, name); {
 		case err == nil:
-			clusters.Items = append(clusters.Items, *cluster)
+			clusters = append(clusters, *cluster)
 		case len(backups.Items) == 0 || client.IgnoreNotFound(err) != nil:
 			return err
 		}
 	}
-	s.print(paragraphs(backupsTable(backups.Items), rangesTable(clusters.Items)))
+	s.print(paragraphs(backupsTable(backups.Items), rangesTable(clusters, all.Items, &backups)))
 	return nil
 }
 
@@ -91,13 +96,14 @@ func backupsTable(backups []mysqlv1.MySQLBackup) string {
 	return columns(rows)
 }
 
-func rangesTable(clusters []mysqlv1.MySQLCluster) string {
+func rangesTable(clusters, all []mysqlv1.MySQLCluster, backups *mysqlv1.MySQLBackupList) string {
 	if len(clusters) == 0 {
 		return ""
 	}
-	rows := [][]string{{"CLUSTER", "RECOVERABLE RANGE"}}
+	rows := [][]string{{"CLUSTER", "RECOVERABLE RANGE", "RESTORE TIME"}}
 	for i := range clusters {
-		rows = append(rows, []string{clusters[i].Name, cmp.Or(recoverableRange(&clusters[i]), "none")})
+		c := &clusters[i]
+		rows = append(rows, []string{c.Name, cmp.Or(recoverableRange(c), "none"), restoreTime(c, all, spec.BackupsOf(backups, c.Name))})
 	}
 	return columns(rows)
 }
