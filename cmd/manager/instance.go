@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"strconv"
 	"syscall"
+	"time"
 
 	"github.com/go-logr/logr"
 
@@ -26,11 +27,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
+	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
+	"github.com/keelson-dev/mysql-operator/internal/instance/spill"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
@@ -72,6 +75,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
 	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
+	guarding := &component.SharedPool{}   // both guards only list and kill sessions
 	throttling := &component.SharedPool{} // only a primary delays commits, and only a replica lags
 	return component.Set{
 		accounts.NewService(paths, shared.DB),
@@ -82,7 +86,9 @@ func instanceComponents(cfg instance.Config) component.Set {
 		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
-		pressure.New(paths),
+		guarding.From(pressure.New(paths)),
+		progress.New(),
+		spill.New(paths, guarding.DB),
 		querylog.New(paths),
 		restore.NewService(),
 		sampling, inspecting,
@@ -107,6 +113,8 @@ func instanceConfig() (instance.Config, error) {
 	if limit != "" {
 		cfg.MemoryLimit, errs[0] = strconv.ParseInt(limit, 10, 64)
 	}
+	extra, _ := strconv.ParseUint(os.Getenv(naming.EnvExtraGrace), 10, 31) // 0 if unset, and the maximum if too large
+	cfg.Timeouts.ExtraGrace = time.Duration(extra) * time.Second
 	cfg.Version, cfg.Components = version, instanceComponents(cfg)
 	cfg.BootID, errs[1] = instance.ReadBootID(os.Getenv(naming.EnvPodUID))
 	return cfg, errors.Join(errs[:]...)

@@ -42,6 +42,7 @@ func (m *Manager) Ask(ctx context.Context, request *wire.AskRequest) (*wire.AskR
 		return reply, nil //nolint:nilerr // a reply without GTID sets means unknown
 	}
 	reply.Gtid, reply.WritingRelayLog, reply.CatchUp = wireSets(st), st.Channel.WritingRelayLog, m.hub.Reports().CatchUp
+	reply.TemporaryRoomBytes = m.hub.Reports().TemporaryRoom
 	for _, a := range st.Accounts {
 		if a.Locked {
 			reply.Locked = append(reply.Locked, a.Name)

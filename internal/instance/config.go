@@ -60,6 +60,8 @@ type Timeouts struct {
 	Login time.Duration
 	// Mount is how long Kubernetes may take to deliver a changed Secret to the pod.
 	Mount time.Duration
+	// ExtraGrace is how much longer than by default mysqld may take to shut down when its pod terminates.
+	ExtraGrace time.Duration
 }
 
 const (

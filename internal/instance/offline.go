@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -24,6 +25,7 @@ import (
 type offlineScan struct {
 	finished  doneChan
 	started   time.Time
+	io        progress.IO
 	published bool // the loop has published the result
 	// failingSince is when the first of the preceding consecutive failed scans finished, or zero if there was none.
 	failingSince time.Time
@@ -70,6 +72,11 @@ func (m *Manager) scan(rec marker.Record) {
 // Counted from its start, a slow scan would be restarted before its result is read, and the instance would never start.
 func (s *offlineScan) retryDue(now time.Time) bool {
 	return s.finished.done() && s.err != nil && now.Sub(s.ended) >= rescanInterval
+}
+
+// advancing reports whether the first attempt of the scan is reading the logs.
+func (s *offlineScan) advancing() bool {
+	return s != nil && !s.finished.done() && s.failingSince.IsZero() && s.io.Advancing(os.Getpid(), time.Now())
 }
 
 // damaged reports whether the logs cannot be read to their end. mysqld may then silently truncate acknowledged

@@ -30,6 +30,7 @@ type view struct {
 	phase       wire.State
 	why         string
 	answering   bool
+	advancing   bool
 	startID     string
 	status      mysql.Status
 	version     string
@@ -78,11 +79,14 @@ func (m *Manager) publish() {
 	if m.lastComparison != nil {
 		v.compared, v.cannotRewind = *m.lastComparison, m.rewindCheck.blocker
 	}
-	if m.server == nil {
+	switch {
+	case m.server == nil:
 		v.applied = m.applied // being fenced or having no source needs no running server
-	}
-	if m.server != nil && m.answering {
+		v.advancing = m.offline.advancing()
+	case m.answering:
 		m.viewServer(&v)
+	case !m.served:
+		v.advancing = m.server.Advancing()
 	}
 	if m.offline != nil && m.offline.finished.done() {
 		v.offline = m.offline.set
@@ -160,7 +164,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	s := &wire.Snapshot{
 		Instance: m.cfg.Instance, State: v.phase, Why: v.why, ManagerId: m.id, BootId: m.cfg.BootID,
 		ManagerVersion: m.cfg.Version, MysqlVersion: v.version, DownMilliseconds: v.down.Milliseconds(),
-		Volume: wireVolume(m.volume),
+		Volume: wireVolume(m.volume), Advancing: v.advancing,
 	}
 	m.fillInbox(s)
 	s.ServerCertificate = &wire.ServerCertificate{}

@@ -23,7 +23,7 @@ const (
 	// it.
 	leaveTimeout = 10 * time.Second
 	// shutdownTimeout bounds a clean shutdown. Together with switchoverTimeout or leaveTimeout, it fits into the pod's
-	// grace period with half a minute to spare.
+	// default grace period with half a minute to spare.
 	shutdownTimeout = 4 * time.Minute
 	// heartbeatInterval is how often a long step reports progress to the liveness probe.
 	heartbeatInterval = time.Second
@@ -239,7 +239,11 @@ func (m *Manager) stopServer(ctx context.Context) error {
 }
 
 func (m *Manager) stopProcess(ctx context.Context) (clean bool, err error) {
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), shutdownTimeout)
+	timeout := shutdownTimeout
+	if m.phase == wire.State_STATE_STOPPING { // fencing gets no more time
+		timeout += m.cfg.Timeouts.ExtraGrace
+	}
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout)
 	defer cancel()
 	m.setDB(nil)
 	// Close the pool first: mysqld waits two seconds for open sessions.
@@ -254,6 +258,7 @@ func (m *Manager) stopProcess(ctx context.Context) (clean bool, err error) {
 		case <-m.server.Exited():
 			return m.server.Err() == nil, nil
 		case <-ctx.Done():
+			m.log.Info("Killing mysqld: its shutdown takes too long, so its next start needs a crash recovery", "after", timeout.String())
 			return false, m.server.Kill()
 		case <-tick.C:
 			m.heartbeat()

@@ -4,11 +4,15 @@ package task
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
 // Reporter holds the Status of a running task. Its zero value is ready, and it is safe for concurrent use.
 type Reporter struct {
+	// Steps counts progress that the Status does not show, for the watchdog.
+	Steps atomic.Int64
+
 	mu     sync.Mutex
 	status Status
 	began  time.Time

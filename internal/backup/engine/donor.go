@@ -7,7 +7,9 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"math"
 	"path/filepath"
+	"slices"
 	"strings"
 	"time"
 
@@ -24,7 +26,8 @@ const (
 	// primaryTimeout covers a failover.
 	primaryTimeout = time.Minute
 	primaryPoll    = 250 * time.Millisecond
-	// catchUpTimeout is how long a donor may take to apply what was committed before the backup began.
+	// catchUpTimeout is how long a donor may take to apply what was committed before the backup began, before the
+	// next one is tried. It is also how long the donor may apply nothing.
 	catchUpTimeout = 2 * time.Minute
 )
 
@@ -86,32 +89,48 @@ func (b clusterBackup) chooseDonor(ctx context.Context, prepare func(*donor) err
 	if err != nil {
 		return donor{}, err
 	}
-	var refusals []string
-	for _, name := range b.Task.Backup.Donors {
-		d, err := b.connectDonor(ctx, name, primary.Executed, prepare)
+	return firstDonor(b.Task.Backup.Donors, func(name string, lastResort bool) (donor, error) {
+		d, err := b.connectDonor(ctx, name, func(d *donor) error {
+			lacking := func() (int64, error) { return d.lacking(ctx, primary.Executed) }
+			if err := awaitCatchUp(lacking, lastResort, b.Report); err != nil {
+				return err
+			}
+			return prepare(d)
+		})
 		if err == nil {
 			b.Log.Info("Chose donor", naming.LogInstance, name)
-			return d, nil
 		}
-		if task.IsPermanent(err) {
-			return donor{}, err
+		return d, err
+	})
+}
+
+// errCatchingUp means that a donor is behind, but is applying transactions.
+var errCatchingUp = errors.New("it is still catching up")
+
+// firstDonor tries the donors in order. If none is ready, it returns to those that were catching up.
+func firstDonor(names []string, try func(name string, lastResort bool) (donor, error)) (donor, error) {
+	var refusals []string
+	for i, queue := 0, slices.Clone(names); i < len(queue); i++ {
+		switch d, err := try(queue[i], i >= len(names)); {
+		case err == nil || task.IsPermanent(err):
+			return d, err
+		case errors.Is(err, errCatchingUp):
+			queue = append(queue, queue[i])
+		default:
+			refusals = append(refusals, queue[i]+": "+err.Error())
 		}
-		refusals = append(refusals, name+": "+err.Error())
 	}
 	return donor{}, fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
 }
 
-func (b clusterBackup) connectDonor(ctx context.Context, name string, committed gtid.Set, prepare func(*donor) error) (d donor, err error) {
+func (b clusterBackup) connectDonor(ctx context.Context, name string, prepare func(*donor) error) (d donor, err error) {
 	if d.Instance, err = b.Task.Cluster.Instance(name); err != nil {
 		return donor{}, err
 	}
 	if d.db, err = b.client.DB(ctx, d.Instance, naming.AccountBackup); err != nil {
 		return donor{}, err
 	}
-	if err = d.catchUp(ctx, committed); err == nil {
-		err = prepare(&d)
-	}
-	if err != nil {
+	if err = prepare(&d); err != nil {
 		return donor{}, errors.Join(err, d.db.Close())
 	}
 	return d, nil
@@ -120,16 +139,43 @@ func (b clusterBackup) connectDonor(ctx context.Context, name string, committed 
 // donorCAFile returns the file with the CAs that verify the leased donor.
 func (b clusterBackup) donorCAFile() string { return filepath.Join(b.Task.WorkDir, "donor-ca.crt") }
 
-// catchUp polls instead of waiting in the server, so that no statement outlasts the connection's read timeout.
-func (d donor) catchUp(ctx context.Context, committed gtid.Set) error {
-	for deadline := time.Now().Add(catchUpTimeout); time.Now().Before(deadline); {
-		var timedOut bool
-		err := d.db.QueryRowContext(ctx, `SELECT WAIT_FOR_EXECUTED_GTID_SET(?, 1)`, committed.String()).Scan(&timedOut)
-		if err != nil || !timedOut {
+// lacking waits for a set, and returns how many of its transactions the donor has not applied. It waits only a second,
+// so that no statement outlasts the connection's read timeout.
+func (d donor) lacking(ctx context.Context, committed gtid.Set) (int64, error) {
+	var timedOut bool
+	err := d.db.QueryRowContext(ctx, `SELECT WAIT_FOR_EXECUTED_GTID_SET(?, 1)`, committed.String()).Scan(&timedOut)
+	if err != nil || !timedOut {
+		return 0, err
+	}
+	var text string
+	if err := d.db.QueryRowContext(ctx, `SELECT @@GLOBAL.gtid_executed`).Scan(&text); err != nil {
+		return 0, err
+	}
+	executed, err := gtid.Parse(text)
+	return committed.Subtract(executed).Count(), err
+}
+
+// awaitCatchUp waits until a donor lacks nothing: for catchUpTimeout, or as a last resort while its backlog shrinks.
+func awaitCatchUp(lacking func() (int64, error), lastResort bool, report *task.Reporter) error {
+	began := time.Now()
+	advanced, least := began, int64(math.MaxInt64)
+	for {
+		n, err := lacking()
+		if err != nil || n == 0 {
 			return err
 		}
+		if n < least {
+			advanced, least = time.Now(), n
+			report.Steps.Add(1)
+		}
+		switch {
+		case time.Since(advanced) >= max(catchUpTimeout, advanced.Sub(began)/10): // a long backlog has long transactions
+			return fmt.Errorf("it lacks %d transactions and has applied none for %s; check its replication with kubectl mysql why",
+				n, time.Since(advanced).Round(time.Second))
+		case !lastResort && time.Since(began) >= catchUpTimeout:
+			return errCatchingUp
+		}
 	}
-	return fmt.Errorf("its replication lag is more than %s", catchUpTimeout)
 }
 
 func (d donor) use(ctx context.Context, use func(context.Context, donor) error) error {

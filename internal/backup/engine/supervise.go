@@ -5,7 +5,6 @@ package engine
 import (
 	"context"
 	"sync"
-	"sync/atomic"
 	"time"
 
 	"golang.org/x/sys/unix"
@@ -36,10 +35,9 @@ func (r Runner) supervise(ctx context.Context) error {
 		group.Go(func() { r.watchVolume(ctx) })
 		return r.dispatch(ctx) // It never ends, and the operator reports its lag.
 	}
-	var listed atomic.Int64
-	ctx = objectstore.CountListed(ctx, &listed)
+	ctx = objectstore.CountListed(ctx, &r.Report.Steps)
 	sample := func() watchdog.Sample {
-		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred(), Listed: listed.Load()}
+		return watchdog.Sample{Progress: r.Report.Status().Progress, Transferred: watchdog.Transferred(), Listed: r.Report.Steps.Load()}
 	}
 	return watchdog.Run(ctx, sample, func(ctx context.Context) error {
 		if r.Task.Site != nil {

@@ -342,3 +342,23 @@ func TestMinInSyncByDefault(t *testing.T) {
 		}
 	}
 }
+
+func TestLongerGracePeriodReachesTheManager(t *testing.T) {
+	for grace, want := range map[string]string{"60": "", "300": "", "900": "600"} {
+		c := minimal()
+		c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: []byte(`{"terminationGracePeriodSeconds":` + grace + `}`)}}
+		spec, err := podSpec(Input{Cluster: c, Platform: testPlatform()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var got string
+		for _, e := range spec.Containers[0].Env {
+			if *e.Name == naming.EnvExtraGrace {
+				got = *e.Value
+			}
+		}
+		if got != want {
+			t.Errorf("a grace period of %s s gives %q more seconds, want %q", grace, got, want)
+		}
+	}
+}

@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/util/strategicpatch"
@@ -66,6 +67,9 @@ func protect(merged, base *corev1ac.PodSpecApplyConfiguration) *corev1ac.PodSpec
 	merged.ServiceAccountName = base.ServiceAccountName
 	merged.AutomountServiceAccountToken = base.AutomountServiceAccountToken
 	merged.TerminationGracePeriodSeconds = new(max(ptr.Deref(merged.TerminationGracePeriodSeconds, gracePeriod), naming.LeastGrace))
+	if extra := *merged.TerminationGracePeriodSeconds - gracePeriod; extra > 0 {
+		base.Containers[0].WithEnv(corev1ac.EnvVar().WithName(naming.EnvExtraGrace).WithValue(strconv.FormatInt(extra, 10)))
+	}
 	merged.Volumes = restore(merged.Volumes, base.Volumes, func(v corev1ac.VolumeApplyConfiguration) string {
 		return ptr.Deref(v.Name, "")
 	})

@@ -101,3 +101,11 @@ func (v View) matching(test func(Instance) bool) []Instance {
 func (v View) after(d time.Duration) time.Time { return v.Update.Now.Add(d).Truncate(time.Second) }
 
 func (v View) isOverdue(p Progress) bool { return v.Update.Now.After(p.Deadline) }
+
+// extend keeps the deadline at least half of d ahead. It renews it in steps, because each renewal is a write.
+func (v View) extend(p Progress, d time.Duration) Progress {
+	if p.Deadline.Before(v.after(d / 2)) {
+		p.Deadline = v.after(d)
+	}
+	return p
+}

@@ -82,6 +82,10 @@ func verify(v View, p Progress, i Instance) Progress {
 	return soak(v, p, i)
 }
 
+// checkExtension is shorter than the time for which an instance reports a failed check. Otherwise a check that fails
+// and starts again would never time out.
+const checkExtension = time.Minute
+
 // awaitCheck waits for the check of a healthy replica. The check has a timeout of its own, because the first start of
 // a new version may have used up most of the instance's.
 func awaitCheck(v View, p Progress, check ReplicaCheck) Progress {
@@ -90,6 +94,8 @@ func awaitCheck(v View, p Progress, check ReplicaCheck) Progress {
 		return p.failing(check.Failed)
 	case p.WaitingFor != WaitPreflight:
 		p.Deadline = v.after(timeout)
+	case check.Running:
+		p = v.extend(p, checkExtension)
 	case v.isOverdue(p):
 		return p.failing(fmt.Sprintf("the check of %s did not finish within %s: %s", check.Instance, timeout, check.Pending))
 	}
@@ -116,8 +122,8 @@ func soak(v View, p Progress, i Instance) Progress {
 	return p.at(WaitSoak, i.Name+" is updated and must stay healthy until "+p.SoakEnd.UTC().Format(time.RFC3339))
 }
 
-// awaitHealth waits for an updated instance that has not failed. It does not time out while it is being cloned, or
-// while it has no primary to replicate from.
+// awaitHealth waits for an updated instance that has not failed. It does not time out while it is being cloned, while
+// it recovers or catches up, or while it has no primary to replicate from.
 func awaitHealth(v View, p Progress, i Instance) Progress {
 	unavailable := !v.instance(v.Primary).Pod.Ready && i.Reachable
 	switch {
@@ -127,11 +133,8 @@ func awaitHealth(v View, p Progress, i Instance) Progress {
 		p.Phase = PhaseCanary
 		return p.at(WaitInstance, awaitingMessage(i))
 	case p.Stalled:
-	case i.Cloning || unavailable && i.Name != v.Primary:
-		// Renew it in steps, because each renewal is a write.
-		if timeout := v.Update.Strategy.Timeout; p.Deadline.Before(v.after(timeout / 2)) {
-			p.Deadline = v.after(timeout)
-		}
+	case i.Cloning, i.Advancing, unavailable && i.Name != v.Primary:
+		return v.extend(p, v.Update.Strategy.Timeout)
 	case v.isOverdue(p):
 		return p.failing(fmt.Sprintf("%s was not Ready and in sync within %s: %s",
 			i.Name, v.Update.Strategy.Timeout, cmp.Or(i.PodFailure, i.Problem, "it reported no error")))

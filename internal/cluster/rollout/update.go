@@ -66,6 +66,8 @@ type ReplicaCheck struct {
 	Instance string
 	// Pending describes a check that has not finished, and Failed one that requires a rollback.
 	Pending, Failed string
+	// Running is true while the instance works through its tables, each of which has a timeout of its own.
+	Running bool
 }
 
 // TemplateRevision returns the revision that new pods must get. The StatefulSet has one template for all pods, so an

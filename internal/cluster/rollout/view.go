@@ -56,6 +56,8 @@ type Instance struct {
 	// MySQLRunning, Cloning and Donating are true if a recent report says that mysqld is running, that the instance is
 	// being cloned, or that a clone or a backup reads from it.
 	MySQLRunning, Cloning, Donating bool
+	// Advancing is true if a recent report shows that its recovery or its catch-up makes progress.
+	Advancing bool
 	// PodAge is how long the operator has seen the current pod, or its absence.
 	PodAge time.Duration
 	// Crash is why mysqld has exited or may not start, as reported from the current pod.

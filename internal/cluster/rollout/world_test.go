@@ -22,6 +22,8 @@ type world struct {
 	// log has one entry for each action of the operator that affects an instance.
 	log  []string
 	uids int
+	// flushing is true while instances have dirty pages to write.
+	flushing bool
 	// operator is the operator's image, and manager the one in the pod template.
 	operator, manager string
 }
@@ -123,6 +125,9 @@ func (w *world) operate() {
 		w.manager = m.Previous
 	}
 	step := Next(w.v)
+	if w.flushing && FlushesFirst(w.v, step) {
+		step = WhileFlushing(w.v, step)
+	}
 	if err := Check(w.v, step); err != nil {
 		w.t.Fatalf("%+v: %v\n%+v", step, err, w.v)
 	}

@@ -115,6 +115,11 @@ func (p *Pool) Send(ctx context.Context, key client.Key, order any) error {
 	return err //nolint:wrapcheck // the caller branches on the gRPC code
 }
 
+// Flush asks an instance to write its dirty pages. It takes at most a second.
+func (p *Pool) Flush(ctx context.Context, key client.Key) (flushing bool, err error) {
+	return p.pool.Flush(ctx, key)
+}
+
 // ApplySettings asks an instance to change its settings without a restart. It takes at most a second.
 func (p *Pool) ApplySettings(ctx context.Context, key client.Key, request *wire.SettingsRequest) (*wire.SettingsReply, error) {
 	return p.pool.ApplySettings(ctx, key, request)

@@ -26,7 +26,11 @@ import (
 // reconcilePods executes the next step of internal/cluster/rollout.
 func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
 	view := r.updateView(ctx, s)
-	return r.executeStep(ctx, s, view, rollout.Next(view)).Merge(requeueUpdate(s.progress()))
+	next, requeue := rollout.Next(view), kube.Done()
+	if rollout.FlushesFirst(view, next) && r.actor(s).Flush(ctx, next.Instance) {
+		next, requeue = rollout.WhileFlushing(view, next), kube.Wait(updateInterval, mysqlv1.ReasonRestartPending)
+	}
+	return r.executeStep(ctx, s, view, next).Merge(requeueUpdate(s.progress())).Merge(requeue)
 }
 
 func (r *Reconciler) executeStep(ctx context.Context, s *scope, view rollout.View, next rollout.Step) kube.Outcome {

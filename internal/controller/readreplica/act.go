@@ -61,11 +61,7 @@ func (r *Reconciler) execute(ctx context.Context, s *scope, d readreplica.Decisi
 	case readreplica.ActionApply:
 		return r.applyRevision(ctx, s, d.Name)
 	case readreplica.ActionDeletePod:
-		deleted, err := kube.DeleteExact(ctx, r.Client, s.readPods[d.Name])
-		if deleted && d.Revision != s.target.Name {
-			s.events = append(s.events, events.PodUpdated(d.Name, s.target.Name))
-		}
-		return err
+		return r.deletePod(ctx, s, d)
 	case readreplica.ActionDeletePVC:
 		if claim := s.readClaims[d.Name]; claim != nil { // a PVC without the cluster's label is never deleted
 			_, err := kube.DeleteExact(ctx, r.Client, claim)
@@ -74,6 +70,18 @@ func (r *Reconciler) execute(ctx context.Context, s *scope, d readreplica.Decisi
 	case readreplica.ActionNone:
 	}
 	return nil
+}
+
+// deletePod deletes the pod of a read replica, in an update once it has flushed its dirty pages.
+func (r *Reconciler) deletePod(ctx context.Context, s *scope, d readreplica.Decision) error {
+	if d.State == mysqlv1.ReadReplicaUpdating && r.actor(s).Flush(ctx, d.Name) {
+		return nil
+	}
+	deleted, err := kube.DeleteExact(ctx, r.Client, s.readPods[d.Name])
+	if deleted && d.Revision != s.target.Name {
+		s.events = append(s.events, events.PodUpdated(d.Name, s.target.Name))
+	}
+	return err
 }
 
 // command sends a command to the manager of a read replica.

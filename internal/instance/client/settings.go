@@ -32,3 +32,15 @@ func (p *Pool) ApplySettings(ctx context.Context, key Key, request *wire.Setting
 	}
 	return reply, err
 }
+
+// Flush asks an instance to write its dirty pages, and reports whether that is still making progress.
+func (p *Pool) Flush(ctx context.Context, key Key) (flushing bool, err error) {
+	c, err := service(p, key, wire.NewSettingsClient)
+	if err != nil {
+		return false, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, settingsTimeout)
+	defer cancel()
+	reply, err := c.Flush(ctx, &wire.FlushRequest{})
+	return reply.GetFlushing(), err
+}

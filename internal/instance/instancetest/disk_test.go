@@ -24,16 +24,20 @@ type volume struct {
 // mountVolume gives the instance a volume of its own, of that many MiB.
 func (n *node) mountVolume(size string) *volume {
 	n.w.t.Helper()
+	n.mountSmall(n.setup.Paths.Data, size)
+	return &volume{n: n}
+}
+
+func (n *node) mountSmall(dir, size string) {
+	n.w.t.Helper()
 	if os.Geteuid() != 0 {
 		n.w.t.Fatal("this test must run as root: it mounts a small file system that can be filled")
 	}
-	dir := n.setup.Paths.Data
 	n.w.must(unix.Mount("tmpfs", dir, "tmpfs", 0, "size="+size))
 	n.w.t.Cleanup(func() {
 		n.end()
 		n.w.must(unix.Unmount(dir, unix.MNT_DETACH))
 	})
-	return &volume{n: n}
 }
 
 // fill uses up all free space.

@@ -30,10 +30,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
+	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
+	"github.com/keelson-dev/mysql-operator/internal/instance/spill"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -107,6 +109,7 @@ func runManager(file string) error {
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
+	guarding := &component.SharedPool{} // both guards only list and kill sessions
 	throttling := &component.SharedPool{}
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
@@ -114,7 +117,9 @@ func runManager(file string) error {
 		collector.New(cfg.Paths),
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		numbering.New(cfg.Paths),
-		pressure.New(cfg.Paths),
+		guarding.From(pressure.New(cfg.Paths)),
+		progress.New(),
+		spill.New(cfg.Paths, guarding.DB),
 		querylog.New(cfg.Paths),
 		routing.New(cfg.Paths, s.Namespace, s.Cluster, cfg.Routers),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
@@ -126,7 +131,7 @@ func runManager(file string) error {
 	if s.PodUID != "" {
 		shared := &component.SharedPool{}
 		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB),
-			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit})))
+			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit, FlushTo: 1 << 20})))
 		if err := online.Restore(s.Paths, s.PodUID); err != nil {
 			return err
 		}

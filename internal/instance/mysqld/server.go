@@ -13,6 +13,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/support/linux"
@@ -29,6 +30,7 @@ type Server struct {
 	Credentials layout.Credentials
 
 	log *errorLog
+	io  progress.IO
 }
 
 func newServer(p *supervisor.Process, db *mysql.Server, log *errorLog) *Server {
@@ -114,6 +116,9 @@ func (s *Server) StopReceiver(ctx context.Context, within time.Duration) error {
 
 // flushTimeout is how long a stopping receiver may take to write its relay log and position.
 const flushTimeout = 5 * time.Second
+
+// Advancing reports whether the process has recently read or written data. It is not safe for concurrent use.
+func (s *Server) Advancing() bool { return s.io.Advancing(s.PID(), time.Now()) }
 
 // LastError returns the last error that the server logged, or "".
 func (s *Server) LastError() string { return s.log.lastError() }

@@ -37,6 +37,8 @@ type Config struct {
 	PodUID string
 	// MemoryLimit is the memory size in the container's environment.
 	MemoryLimit int64
+	// FlushTo is the amount of dirty pages that is left to a shutdown, in bytes, or 0 for the default.
+	FlushTo int64
 }
 
 // New returns the component and its gRPC service.
@@ -46,7 +48,8 @@ func New(cfg Config) component.Registration {
 		Name:      "settings",
 		Component: &applier{Config: cfg, service: s},
 		Services: []server.Service{{
-			Desc: &wire.Settings_ServiceDesc, Impl: s, Callers: map[string][]string{"Apply": {naming.IdentityOperator}},
+			Desc: &wire.Settings_ServiceDesc, Impl: s,
+			Callers: map[string][]string{"Apply": {naming.IdentityOperator}, "Flush": {naming.IdentityOperator}},
 		}},
 	}
 }
@@ -73,7 +76,7 @@ func (a *applier) Run(ctx context.Context, env component.Env) error {
 	for {
 		err := a.pass(ctx, env, variables{db})
 		wait := checkInterval
-		if errors.Is(err, errResizing) || a.service.pending() != nil {
+		if errors.Is(err, errResizing) || a.service.pending() != nil || a.service.wantsFlush() {
 			wait = busyInterval
 		}
 		if ctx.Err() == nil {
@@ -121,6 +124,17 @@ func (a *applier) pass(ctx context.Context, env component.Env, v variables) erro
 	if err != nil {
 		return err
 	}
+	if a.service.wantsFlush() {
+		return a.flush(ctx)
+	}
+	if err := a.process.endFlush(ctx); err != nil {
+		return err
+	}
+	return a.applyLatest(ctx, env, release, stored)
+}
+
+// applyLatest applies the pending request, or else the stored settings.
+func (a *applier) applyLatest(ctx context.Context, env component.Env, release version.MySQL, stored mycnf.Settings) error {
 	if r := a.service.pending(); r != nil {
 		err := a.apply(ctx, release, stored, r)
 		reply := replyFor(err)

@@ -38,6 +38,8 @@ type process struct {
 	managed map[string]setting
 	// reverted lists the manual changes that were reverted and are not reported yet.
 	reverted []string
+	// beforeFlush holds the values that a flush has replaced, or is nil.
+	beforeFlush map[string]string
 }
 
 // setting pairs an option's value with what mysqld reports for it. The two can differ in spelling, order and rounding.

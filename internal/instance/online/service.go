@@ -28,13 +28,14 @@ type request struct {
 	repeated time.Time
 }
 
-// service passes requests to the component. It never waits for mysqld.
+// service passes requests to the component.
 type service struct {
 	wire.UnimplementedSettingsServer
 	// changed wakes the component for a new request.
 	changed chan struct{}
 	mu      sync.Mutex
 	latest  *request
+	flush   flush
 }
 
 // Apply implements wire.SettingsServer.
@@ -47,13 +48,18 @@ func (s *service) Apply(_ context.Context, message *wire.SettingsRequest) (*wire
 	defer s.mu.Unlock()
 	if s.expired() || !proto.Equal(s.latest.message, message) {
 		s.latest = &request{message: message, settings: settings, reply: inProgress("waiting for mysqld")}
-		select {
-		case s.changed <- struct{}{}:
-		default:
-		}
+		s.flush.repeated = time.Time{} // the restart was abandoned
+		s.wake()
 	}
 	s.latest.repeated = time.Now()
 	return s.latest.reply, nil
+}
+
+func (s *service) wake() {
+	select {
+	case s.changed <- struct{}{}:
+	default:
+	}
 }
 
 func (s *service) expired() bool {

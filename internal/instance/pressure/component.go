@@ -56,11 +56,12 @@ type guard struct {
 
 // Run implements component.Component.
 func (g *guard) Run(ctx context.Context, env component.Env) (err error) {
-	if g.paths.Cgroup == "" {
-		return nil
-	}
 	if g.db, err = env.OpenDB(naming.AccountManager, 1); err != nil {
 		return err
+	}
+	if g.paths.Cgroup == "" {
+		<-ctx.Done() // another component shares the pool
+		return nil
 	}
 	g.log = env.Log
 	for {

@@ -28,6 +28,10 @@ type Reports struct {
 	Drift                  *wire.Drift
 	CatchUp                *wire.CatchUp
 	MaxCatchUpMilliseconds *int64
+	// CatchingUp is true while a replica comes closer to its source.
+	CatchingUp bool
+	// TemporaryRoom is wire.AskReply.TemporaryRoomBytes.
+	TemporaryRoom int64
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -70,7 +74,7 @@ func (h *Hub) Reports() Reports {
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
 	if s.GetServer() != nil {
-		s.CatchUp = h.reports.CatchUp
+		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp
 	}
 	s.Sequence = h.latest.GetSequence()
 	if proto.Equal(s, h.latest) {

@@ -19,7 +19,7 @@ import (
 )
 
 const (
-	// listTimeout bounds one query of the data dictionary.
+	// listTimeout bounds the wait for the next row of the data dictionary.
 	listTimeout = 5 * time.Minute
 	// maxText bounds the text of an error or a query in a reply, in characters.
 	maxText = 160
@@ -68,9 +68,17 @@ func connect(ctx context.Context, db *sql.DB) (*sql.Conn, error) {
 
 // eachRow runs a query, scans each row into columns, and then calls use.
 func eachRow(ctx context.Context, conn *sql.Conn, query string, columns []any, use func()) error {
-	ctx, cancel := context.WithTimeout(ctx, listTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	return resultset.Each(ctx, conn, query, columns, use)
+	idle := time.AfterFunc(listTimeout, cancel)
+	err := resultset.Each(ctx, conn, query, columns, func() {
+		idle.Reset(listTimeout)
+		use()
+	})
+	if !idle.Stop() && err != nil {
+		return fmt.Errorf("mysqld sent no row for %s: %w", listTimeout, err)
+	}
+	return err
 }
 
 // shorten returns the start of a text as valid UTF-8, without which the reply could not be encoded.

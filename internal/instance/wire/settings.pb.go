@@ -77,6 +77,86 @@ func (SettingsState) EnumDescriptor() ([]byte, []int) {
 	return file_settings_proto_rawDescGZIP(), []int{0}
 }
 
+type FlushRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FlushRequest) Reset() {
+	*x = FlushRequest{}
+	mi := &file_settings_proto_msgTypes[0]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FlushRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FlushRequest) ProtoMessage() {}
+
+func (x *FlushRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_settings_proto_msgTypes[0]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FlushRequest.ProtoReflect.Descriptor instead.
+func (*FlushRequest) Descriptor() ([]byte, []int) {
+	return file_settings_proto_rawDescGZIP(), []int{0}
+}
+
+type FlushReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Flushing      bool                   `protobuf:"varint,1,opt,name=flushing,proto3" json:"flushing,omitempty"` // many pages are dirty, and their number is falling
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FlushReply) Reset() {
+	*x = FlushReply{}
+	mi := &file_settings_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FlushReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FlushReply) ProtoMessage() {}
+
+func (x *FlushReply) ProtoReflect() protoreflect.Message {
+	mi := &file_settings_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FlushReply.ProtoReflect.Descriptor instead.
+func (*FlushReply) Descriptor() ([]byte, []int) {
+	return file_settings_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *FlushReply) GetFlushing() bool {
+	if x != nil {
+		return x.Flushing
+	}
+	return false
+}
+
 type SettingsRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// settings is the complete content of settings.json.
@@ -90,7 +170,7 @@ type SettingsRequest struct {
 
 func (x *SettingsRequest) Reset() {
 	*x = SettingsRequest{}
-	mi := &file_settings_proto_msgTypes[0]
+	mi := &file_settings_proto_msgTypes[2]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -102,7 +182,7 @@ func (x *SettingsRequest) String() string {
 func (*SettingsRequest) ProtoMessage() {}
 
 func (x *SettingsRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_settings_proto_msgTypes[0]
+	mi := &file_settings_proto_msgTypes[2]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -115,7 +195,7 @@ func (x *SettingsRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettingsRequest.ProtoReflect.Descriptor instead.
 func (*SettingsRequest) Descriptor() ([]byte, []int) {
-	return file_settings_proto_rawDescGZIP(), []int{0}
+	return file_settings_proto_rawDescGZIP(), []int{2}
 }
 
 func (x *SettingsRequest) GetSettings() string {
@@ -142,7 +222,7 @@ type SettingsReply struct {
 
 func (x *SettingsReply) Reset() {
 	*x = SettingsReply{}
-	mi := &file_settings_proto_msgTypes[1]
+	mi := &file_settings_proto_msgTypes[3]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -154,7 +234,7 @@ func (x *SettingsReply) String() string {
 func (*SettingsReply) ProtoMessage() {}
 
 func (x *SettingsReply) ProtoReflect() protoreflect.Message {
-	mi := &file_settings_proto_msgTypes[1]
+	mi := &file_settings_proto_msgTypes[3]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -167,7 +247,7 @@ func (x *SettingsReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use SettingsReply.ProtoReflect.Descriptor instead.
 func (*SettingsReply) Descriptor() ([]byte, []int) {
-	return file_settings_proto_rawDescGZIP(), []int{1}
+	return file_settings_proto_rawDescGZIP(), []int{3}
 }
 
 func (x *SettingsReply) GetState() SettingsState {
@@ -188,7 +268,11 @@ var File_settings_proto protoreflect.FileDescriptor
 
 const file_settings_proto_rawDesc = "" +
 	"\n" +
-	"\x0esettings.proto\x12\x0fkeelson.wire.v1\"P\n" +
+	"\x0esettings.proto\x12\x0fkeelson.wire.v1\"\x0e\n" +
+	"\fFlushRequest\"(\n" +
+	"\n" +
+	"FlushReply\x12\x1a\n" +
+	"\bflushing\x18\x01 \x01(\bR\bflushing\"P\n" +
 	"\x0fSettingsRequest\x12\x1a\n" +
 	"\bsettings\x18\x01 \x01(\tR\bsettings\x12!\n" +
 	"\fmemory_bytes\x18\x02 \x01(\x03R\vmemoryBytes\"_\n" +
@@ -199,9 +283,10 @@ const file_settings_proto_rawDesc = "" +
 	"\x1aSETTINGS_STATE_IN_PROGRESS\x10\x00\x12\x1a\n" +
 	"\x16SETTINGS_STATE_APPLIED\x10\x01\x12 \n" +
 	"\x1cSETTINGS_STATE_NEEDS_RESTART\x10\x02\x12\x1a\n" +
-	"\x16SETTINGS_STATE_REFUSED\x10\x032U\n" +
+	"\x16SETTINGS_STATE_REFUSED\x10\x032\x9a\x01\n" +
 	"\bSettings\x12I\n" +
-	"\x05Apply\x12 .keelson.wire.v1.SettingsRequest\x1a\x1e.keelson.wire.v1.SettingsReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
+	"\x05Apply\x12 .keelson.wire.v1.SettingsRequest\x1a\x1e.keelson.wire.v1.SettingsReply\x12C\n" +
+	"\x05Flush\x12\x1d.keelson.wire.v1.FlushRequest\x1a\x1b.keelson.wire.v1.FlushReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
 
 var (
 	file_settings_proto_rawDescOnce sync.Once
@@ -216,18 +301,22 @@ func file_settings_proto_rawDescGZIP() []byte {
 }
 
 var file_settings_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_settings_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_settings_proto_msgTypes = make([]protoimpl.MessageInfo, 4)
 var file_settings_proto_goTypes = []any{
 	(SettingsState)(0),      // 0: keelson.wire.v1.SettingsState
-	(*SettingsRequest)(nil), // 1: keelson.wire.v1.SettingsRequest
-	(*SettingsReply)(nil),   // 2: keelson.wire.v1.SettingsReply
+	(*FlushRequest)(nil),    // 1: keelson.wire.v1.FlushRequest
+	(*FlushReply)(nil),      // 2: keelson.wire.v1.FlushReply
+	(*SettingsRequest)(nil), // 3: keelson.wire.v1.SettingsRequest
+	(*SettingsReply)(nil),   // 4: keelson.wire.v1.SettingsReply
 }
 var file_settings_proto_depIdxs = []int32{
 	0, // 0: keelson.wire.v1.SettingsReply.state:type_name -> keelson.wire.v1.SettingsState
-	1, // 1: keelson.wire.v1.Settings.Apply:input_type -> keelson.wire.v1.SettingsRequest
-	2, // 2: keelson.wire.v1.Settings.Apply:output_type -> keelson.wire.v1.SettingsReply
-	2, // [2:3] is the sub-list for method output_type
-	1, // [1:2] is the sub-list for method input_type
+	3, // 1: keelson.wire.v1.Settings.Apply:input_type -> keelson.wire.v1.SettingsRequest
+	1, // 2: keelson.wire.v1.Settings.Flush:input_type -> keelson.wire.v1.FlushRequest
+	4, // 3: keelson.wire.v1.Settings.Apply:output_type -> keelson.wire.v1.SettingsReply
+	2, // 4: keelson.wire.v1.Settings.Flush:output_type -> keelson.wire.v1.FlushReply
+	3, // [3:5] is the sub-list for method output_type
+	1, // [1:3] is the sub-list for method input_type
 	1, // [1:1] is the sub-list for extension type_name
 	1, // [1:1] is the sub-list for extension extendee
 	0, // [0:1] is the sub-list for field type_name
@@ -244,7 +333,7 @@ func file_settings_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_settings_proto_rawDesc), len(file_settings_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   2,
+			NumMessages:   4,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

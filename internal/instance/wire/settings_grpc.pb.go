@@ -24,6 +24,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	Settings_Apply_FullMethodName = "/keelson.wire.v1.Settings/Apply"
+	Settings_Flush_FullMethodName = "/keelson.wire.v1.Settings/Flush"
 )
 
 // SettingsClient is the client API for Settings service.
@@ -35,6 +36,9 @@ type SettingsClient interface {
 	// Apply changes the settings of the running mysqld. It returns at once, and the caller repeats it until the state is
 	// final. If the caller stops before that, the instance returns to its previous settings. Caller: operator.
 	Apply(ctx context.Context, in *SettingsRequest, opts ...grpc.CallOption) (*SettingsReply, error)
+	// Flush makes mysqld write its dirty pages ahead of a shutdown, for as long as the caller repeats it. Releases before
+	// 0.5.0 lack it. Caller: operator.
+	Flush(ctx context.Context, in *FlushRequest, opts ...grpc.CallOption) (*FlushReply, error)
 }
 
 type settingsClient struct {
@@ -55,6 +59,16 @@ func (c *settingsClient) Apply(ctx context.Context, in *SettingsRequest, opts ..
 	return out, nil
 }
 
+func (c *settingsClient) Flush(ctx context.Context, in *FlushRequest, opts ...grpc.CallOption) (*FlushReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(FlushReply)
+	err := c.cc.Invoke(ctx, Settings_Flush_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // SettingsServer is the server API for Settings service.
 // All implementations must embed UnimplementedSettingsServer
 // for forward compatibility.
@@ -64,6 +78,9 @@ type SettingsServer interface {
 	// Apply changes the settings of the running mysqld. It returns at once, and the caller repeats it until the state is
 	// final. If the caller stops before that, the instance returns to its previous settings. Caller: operator.
 	Apply(context.Context, *SettingsRequest) (*SettingsReply, error)
+	// Flush makes mysqld write its dirty pages ahead of a shutdown, for as long as the caller repeats it. Releases before
+	// 0.5.0 lack it. Caller: operator.
+	Flush(context.Context, *FlushRequest) (*FlushReply, error)
 	mustEmbedUnimplementedSettingsServer()
 }
 
@@ -76,6 +93,9 @@ type UnimplementedSettingsServer struct{}
 
 func (UnimplementedSettingsServer) Apply(context.Context, *SettingsRequest) (*SettingsReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Apply not implemented")
+}
+func (UnimplementedSettingsServer) Flush(context.Context, *FlushRequest) (*FlushReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Flush not implemented")
 }
 func (UnimplementedSettingsServer) mustEmbedUnimplementedSettingsServer() {}
 func (UnimplementedSettingsServer) testEmbeddedByValue()                  {}
@@ -116,6 +136,24 @@ func _Settings_Apply_Handler(srv interface{}, ctx context.Context, dec func(inte
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Settings_Flush_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(FlushRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(SettingsServer).Flush(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Settings_Flush_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(SettingsServer).Flush(ctx, req.(*FlushRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Settings_ServiceDesc is the grpc.ServiceDesc for Settings service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -126,6 +164,10 @@ var Settings_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "Apply",
 			Handler:    _Settings_Apply_Handler,
+		},
+		{
+			MethodName: "Flush",
+			Handler:    _Settings_Flush_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

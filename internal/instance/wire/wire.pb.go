@@ -1037,6 +1037,9 @@ type Snapshot struct {
 	// upgrade_failed is true if mysqld was started several times on the data of another version and never responded.
 	// Releases before 0.5.0 do not send it.
 	UpgradeFailed bool `protobuf:"varint,51,opt,name=upgrade_failed,json=upgradeFailed,proto3" json:"upgrade_failed,omitempty"`
+	// advancing is true if a starting mysqld or the scan of its logs has recently read or written data, or if a replica has
+	// come closer to its source. Releases before 0.5.0 do not send it.
+	Advancing     bool `protobuf:"varint,55,opt,name=advancing,proto3" json:"advancing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1298,6 +1301,13 @@ func (x *Snapshot) GetDonorSpaceLow() bool {
 func (x *Snapshot) GetUpgradeFailed() bool {
 	if x != nil {
 		return x.UpgradeFailed
+	}
+	return false
+}
+
+func (x *Snapshot) GetAdvancing() bool {
+	if x != nil {
+		return x.Advancing
 	}
 	return false
 }
@@ -2462,8 +2472,10 @@ type AskReply struct {
 	// Releases before 0.4.0 do not send it.
 	WritingRelayLog bool     `protobuf:"varint,9,opt,name=writing_relay_log,json=writingRelayLog,proto3" json:"writing_relay_log,omitempty"`
 	CatchUp         *CatchUp `protobuf:"bytes,10,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"` // as in Snapshot
-	unknownFields   protoimpl.UnknownFields
-	sizeCache       protoimpl.SizeCache
+	// temporary_room_bytes is the space that mysqld's temporary files may take; 0 if unknown, as before release 0.5.0.
+	TemporaryRoomBytes int64 `protobuf:"varint,15,opt,name=temporary_room_bytes,json=temporaryRoomBytes,proto3" json:"temporary_room_bytes,omitempty"`
+	unknownFields      protoimpl.UnknownFields
+	sizeCache          protoimpl.SizeCache
 }
 
 func (x *AskReply) Reset() {
@@ -2564,6 +2576,13 @@ func (x *AskReply) GetCatchUp() *CatchUp {
 		return x.CatchUp
 	}
 	return nil
+}
+
+func (x *AskReply) GetTemporaryRoomBytes() int64 {
+	if x != nil {
+		return x.TemporaryRoomBytes
+	}
+	return 0
 }
 
 type LendCloneRequest struct {
@@ -2823,7 +2842,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xcd\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xeb\n" +
 	"\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
@@ -2860,7 +2879,8 @@ const file_wire_proto_rawDesc = "" +
 	"\bcatch_up\x18) \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x12>\n" +
 	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01\x12&\n" +
 	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
-	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailedB\t\n" +
+	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailed\x12\x1c\n" +
+	"\tadvancing\x187 \x01(\bR\tadvancingB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
 	"\aCatchUp\x12\"\n" +
@@ -2969,7 +2989,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\x9a\x03\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\"\xcc\x03\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
@@ -2982,7 +3002,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x0eserver_anchors\x18\b \x01(\fR\rserverAnchors\x12*\n" +
 	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\x123\n" +
 	"\bcatch_up\x18\n" +
-	" \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\"0\n" +
+	" \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x120\n" +
+	"\x14temporary_room_bytes\x18\x0f \x01(\x03R\x12temporaryRoomBytes\"0\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +

@@ -79,4 +79,6 @@ const (
 	EnvInstance    = "KEELSON_INSTANCE"
 	EnvPodUID      = "KEELSON_POD_UID"
 	EnvMemoryLimit = "KEELSON_MEMORY_LIMIT" // bytes
+	// EnvExtraGrace is the number of seconds by which the pod's grace period exceeds the default. It is unset otherwise.
+	EnvExtraGrace = "KEELSON_EXTRA_GRACE_SECONDS"
 )

@@ -30,7 +30,8 @@ type Sample struct {
 	// Transferred counts the bytes that the task's processes have read and written. It shows the work of a step that
 	// reports nothing, such as crash recovery or one long ALTER TABLE. It is negative if it is unknown.
 	Transferred int64
-	// Listed counts the objects that the task has listed, which it also does while it checks or deletes them.
+	// Listed counts the objects that the task has listed, which it also does while it checks or deletes them, and
+	// its other steps that transfer little.
 	Listed int64
 }
 

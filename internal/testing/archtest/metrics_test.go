@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/instance/spill"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/metrics"
 )
@@ -48,6 +49,7 @@ func TestMetricsPage(t *testing.T) {
 	instance.MustRegister(server.Collector(nil, nil))
 	instance.MustRegister(component.Set{
 		binloghold.New(layout.Paths{}), flowcontrol.New(layout.Paths{}), pressure.New(layout.Paths{}), scheduler.New(layout.Paths{}, ""),
+		spill.New(layout.Paths{}, nil),
 	}.Collectors()...)
 	database := &declared{t: t}
 	database.MustRegister(collector.New(layout.Paths{}).Collectors...)

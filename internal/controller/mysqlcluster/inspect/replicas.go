@@ -24,7 +24,7 @@ func (c Cluster) Replicas(ctx context.Context, data version.MySQL, components []
 		switch defect, err := c.replica(ctx, m, components); {
 		case errors.Is(err, errTooOld): // release 0.3.0 began the upgrade, which must still finish
 		case errors.Is(err, errOpening):
-			return rollout.ReplicaCheck{Instance: name, Pending: "opening every table and view on " + name}
+			return rollout.ReplicaCheck{Instance: name, Pending: "opening every table and view on " + name, Running: true}
 		case err != nil:
 			return rollout.ReplicaCheck{Instance: name, Pending: fmt.Sprintf("the tables of %s cannot be checked yet: %v", name, err)}
 		case defect != "":

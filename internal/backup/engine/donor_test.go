@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package engine
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/task"
+)
+
+func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
+	for donors, want := range map[string]string{
+		"slow":         "slow <nil>",
+		"stuck slow":   "slow <nil>",
+		"slow current": "current <nil>",
+		"stuck":        "stuck: it lacks 7000 transactions and has applied none for 2m0s",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			began := time.Now()
+			d, err := firstDonor(strings.Fields(donors), func(name string, lastResort bool) (donor, error) {
+				return donor{Instance: task.Instance{Name: name}}, awaitCatchUp(func() (int64, error) {
+					<-time.After(time.Second)
+					left := 7200 - int64(time.Since(began).Seconds())
+					return map[string]int64{"slow": max(0, left), "stuck": max(7000, left)}[name], nil
+				}, lastResort, &task.Reporter{})
+			})
+			if got := fmt.Sprintf("%s %v", d.Name, err); !strings.Contains(got, want) {
+				t.Errorf("donors %s: got %q, want %q", donors, got, want)
+			}
+		})
+	}
+}

@@ -1,0 +1,66 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package spill
+
+import "cmp"
+
+// owners infers which session holds each temporary file, because the files have no names and MySQL does not report it.
+// The owner is the transaction that used temporary files during most of the file's growth. The zero value is ready to
+// use.
+type owners struct {
+	files      map[uint64]file // by inode
+	operations map[int64]int64 // by connection
+}
+
+type file struct {
+	size   int64
+	claims map[work]claim
+}
+
+// claim is how much a file grew while a transaction used temporary files, and how often it used them.
+type claim struct{ growth, operations int64 }
+
+// assign takes a sample of the files' sizes, and adds them to their sessions.
+func (o *owners) assign(sizes map[uint64]int64, sessions []session) {
+	next := owners{files: map[uint64]file{}, operations: map[int64]int64{}}
+	for inode, size := range sizes {
+		f := o.files[inode].resized(size, sessions, o.operations)
+		next.files[inode] = f
+		if s := f.owner(sessions); s != nil {
+			s.files, s.largestFile = s.files+size, max(s.largestFile, size)
+		}
+	}
+	for _, s := range sessions {
+		next.operations[s.id] = s.operations
+	}
+	*o = next
+}
+
+func (f file) resized(size int64, sessions []session, before map[int64]int64) file {
+	if size < f.size { // it was truncated for the next transaction
+		f = file{}
+	}
+	next := file{size: size, claims: map[work]claim{}}
+	for _, s := range sessions {
+		c := f.claims[s.work]
+		// Other threads write the files of an index build.
+		if used := s.operations - before[s.id]; size > f.size && (used != 0 || s.isAltering()) {
+			c = claim{c.growth + size - f.size, c.operations + used}
+		}
+		if ended := s.command == "Sleep" && s.transaction == 0; c.growth > 0 && !ended {
+			next.claims[s.work] = c
+		}
+	}
+	return next
+}
+
+// owner returns nil if no session has a claim.
+func (f file) owner(sessions []session) (found *session) {
+	var best claim
+	for i, s := range sessions {
+		if c := f.claims[s.work]; cmp.Or(cmp.Compare(c.growth, best.growth), cmp.Compare(c.operations, best.operations)) > 0 {
+			best, found = c, &sessions[i]
+		}
+	}
+	return found
+}
