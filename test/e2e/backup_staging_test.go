@@ -9,7 +9,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	"k8s.io/apimachinery/pkg/runtime"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -55,9 +55,10 @@ func TestBackupRestoresIntoTheFirstVolume(t *testing.T) {
 	t.Run("unless the Job cannot run beside the instance", func(t *testing.T) {
 		c := manifest(t, source.Namespace, "one_instance")
 		c.Name, c.Spec.Bootstrap = "apart", &mysqlv1.BootstrapSpec{Recovery: &from}
-		c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil, `{"affinity": {"podAntiAffinity": {
-			"requiredDuringSchedulingIgnoredDuringExecution": [{"topologyKey": %q, "labelSelector": {"matchLabels": {%q: %q}}}]}}}`,
-			corev1.LabelHostname, naming.LabelTask, task.KindRestore)}}
+		jobs := &metav1.LabelSelector{MatchLabels: map[string]string{naming.LabelTask: string(task.KindRestore)}}
+		c.Spec.Placement.Affinity = &corev1.Affinity{PodAntiAffinity: &corev1.PodAntiAffinity{
+			RequiredDuringSchedulingIgnoredDuringExecution: []corev1.PodAffinityTerm{{TopologyKey: corev1.LabelHostname, LabelSelector: jobs}},
+		}}
 		must(t, env.Create(t.Context(), c))
 		restores(t, c, "", 0)
 	})

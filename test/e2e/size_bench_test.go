@@ -14,11 +14,14 @@ import (
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
+	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
@@ -201,8 +204,14 @@ func (s *sized) restore(t *testing.T, moment string) *mysqlv1.MySQLCluster {
 	c.Name, c.Spec.Bootstrap = "restored", &mysqlv1.BootstrapSpec{Recovery: &mysqlv1.RecoverySpec{
 		BackupRef: &mysqlv1.ObjectReference{Name: s.backup}, Target: &mysqlv1.RecoveryTarget{Time: moment},
 	}}
+	// On the node of the backup PVC, the Job writes to the instance's volume as it does with an object store.
+	archiver, err := taskpod.NewestPod(t.Context(), env, c.Namespace, backuppod.ArchiverSelector(s.c.Name))
+	must(t, err)
+	c.Spec.Placement.NodeSelector = map[string]string{corev1.LabelHostname: archiver.Spec.NodeName}
 	must(t, env.Create(t.Context(), c))
-	return ready(t, c, sizeTimeout)
+	c = ready(t, c, sizeTimeout)
+	t.Logf("restored into PVC %q after %d failed attempts: %+v", c.Status.Restore.PVC, c.Status.Restore.Attempts, c.Status.Origin.Timing)
+	return c
 }
 
 // commonChecksums returns the checksums of all tables of an idle cluster. It scans each instance once.
