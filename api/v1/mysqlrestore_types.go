@@ -320,4 +320,12 @@ type OriginStatus struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	ReplacedClusterUID string `json:"replacedClusterUID,omitempty"`
+
+	// earlierClusterUIDs are the values of replacedClusterUID of up to 16 earlier in-place restores, oldest first. An
+	// instance that still has such data is re-cloned onto a new PVC.
+	// +kubebuilder:validation:MaxItems=16
+	// +kubebuilder:validation:items:MaxLength=64
+	// +listType=atomic
+	// +optional
+	EarlierClusterUIDs []string `json:"earlierClusterUIDs,omitempty"`
 }

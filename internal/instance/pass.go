@@ -243,7 +243,7 @@ func (m *Manager) ping(ctx context.Context) bool {
 		return false
 	}
 	if !m.served {
-		if err := m.setStarting(false); err != nil {
+		if err := m.store.Update(markStarted); err != nil {
 			m.log.Error(err, "Failed to store that mysqld has started")
 			return false
 		}
@@ -254,8 +254,13 @@ func (m *Manager) ping(ctx context.Context) bool {
 	return true
 }
 
-// setStarting records whether mysqld may be committing the tail of its last binlog file. A server that responds has
-// already opened a new file.
+// markStarted records that mysqld responds. It has opened a new binlog file and upgraded its data by then.
+func markStarted(r marker.Record) (marker.Record, error) {
+	r.Starting, r.Upgrading, r.UpgradeStarts = false, false, 0
+	return r, nil
+}
+
+// setStarting records whether mysqld may be committing the tail of its last binlog file.
 func (m *Manager) setStarting(has bool) error {
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
 		r.Starting = has

@@ -174,7 +174,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	rec, found := m.store.Get()
 	s.ServerCertificate = wireServerCertificate(m.certs.Status(), v, rec.Order)
 	if found {
-		s.Marker = rec.Wire(m.cfg.BootID)
+		s.Marker, s.UpgradeFailed = rec.Wire(m.cfg.BootID), rec.UpgradeFailed()
 	}
 	s.Intact = !rec.Initialized || !rec.IsRelayLogSuspect(m.cfg.BootID) && (rec.SkipReason == "" || rec.Order.Role == wire.Role_ROLE_PRIMARY)
 	inEffect := v.inEffect(rec.Order)

@@ -153,7 +153,7 @@ func (m *Manager) start(rec marker.Record) error {
 		}
 		r.RelayLogSuspect = m.startsWithSuspectRelayLog(r) // from the latest record: a new order may have cleared it
 		r.Clean, r.Synced, r.Starting, r.BootID = false, false, true, m.cfg.BootID
-		r.Version = m.launcher.Version.String() // mysqld may convert the data even if it then fails
+		r = r.WithStartOf(m.launcher.Version.String())
 		// Keep the earlier GTIDs: a process that exited before the check may already have truncated the logs.
 		r.ReportedRelayGTIDs = m.offline.addRelayGTIDs(r.ReportedRelayGTIDs)
 		// After a node reset or with unreadable logs, the last GTIDs that this server assigned are unknown (HA rule A1).

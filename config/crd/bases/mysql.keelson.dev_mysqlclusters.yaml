@@ -5072,6 +5072,16 @@ spec:
                       data.
                     maxLength: 64
                     type: string
+                  earlierClusterUIDs:
+                    description: |-
+                      earlierClusterUIDs are the values of replacedClusterUID of up to 16 earlier in-place restores, oldest first. An
+                      instance that still has such data is re-cloned onto a new PVC.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   gtidSet:
                     description: gtidSet is the set of transactions in the restored
                       data.

@@ -47,7 +47,7 @@ func (v View) choose() choice {
 // because its switchover could pass the point of no return of an upgrade.
 func (v View) waitBefore(c choice) string {
 	switch {
-	case v.Volumes[c.instance].Reclone && c.instance != v.Cluster.HA.Primary:
+	case v.needsReclone(v.instance(c.instance)) && c.instance != v.Cluster.HA.Primary:
 		return v.Waits.Reclone
 	case c.reason == ReasonScalingIn:
 		return v.Waits.ScaleIn

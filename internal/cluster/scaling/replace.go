@@ -16,7 +16,7 @@ func (v View) toReplace() []planner.Instance {
 	outdated := v.Outdated()
 	list := slices.DeleteFunc(v.below(v.count()), func(i planner.Instance) bool {
 		temporary := i.Ordinal >= v.Cluster.Spec.Replicas && !i.Unbound
-		return temporary || !slices.Contains(outdated, i.Name) && !v.Volumes[i.Name].Reclone
+		return temporary || !slices.Contains(outdated, i.Name) && !v.needsReclone(i)
 	})
 	rank := func(i planner.Instance) int {
 		return slices.Index([]bool{
@@ -51,7 +51,7 @@ func (v View) whyRefused(i planner.Instance) string {
 		return fmt.Sprintf("StorageClass %s does not exist; create it or change storage.storageClassName", v.Storage.Class)
 	case v.Cluster.Spec.Replicas == maxInstances && v.minimumCopies() == maxInstances:
 		return "every instance is required for writes, and no instance can be added; lower replication.minInSync"
-	case v.Volumes[i.Name].Reclone:
+	case v.needsReclone(i):
 		return ""
 	}
 	return v.whyTooSmall()
@@ -76,6 +76,9 @@ func (v View) chooseReplacement() choice {
 		return choice{reason: ReasonStorageChangeRefused, message: why}
 	}
 	c := choice{reason: ReasonReplacingVolumes, message: fmt.Sprintf("replacing the volume of %s (%d left)", i.Name, len(list))}
+	if why := v.whyUnusable(i); why != "" {
+		c.message += ", " + why
+	}
 	if why := v.whyNotReplaceable(i); why != "" && !i.Unbound {
 		c.message += ": " + why
 		return c
@@ -96,7 +99,7 @@ func (v View) whyNotReplaceable(i planner.Instance) string {
 		return cmp.Or(v.whyUsageUnknown(), "waiting for a temporary instance")
 	}
 	// An instance with errant transactions is not fenced, so that the planner can repair it.
-	if r, reachable := live(i); reachable && !v.Volumes[i.Name].Reclone && r.State != planner.StateEmpty && r.State != planner.StateCloning {
+	if r, reachable := live(i); reachable && !v.isDisposable(i) && r.State != planner.StateEmpty && r.State != planner.StateCloning {
 		if why := v.whyIrreplaceable(i); why != "" {
 			return why + adviceReclone
 		}
@@ -115,7 +118,7 @@ func (v View) beginReplacement(c choice) Step {
 	case i.Unbound:
 	case !v.released(i.Name):
 		return wait(c.reason, c.message+": waiting for a writable primary that does not depend on it")
-	case v.Volumes[i.Name].Reclone || why == "":
+	case v.isDisposable(i) || why == "":
 	case final:
 		return wait(ReasonStorageChangeRefused, c.message+": "+why+adviceReclone)
 	default:

@@ -61,6 +61,12 @@ type Volume struct {
 	Reclone bool
 	// Retained is true if the PVC is marked as retained by a scale-in.
 	Retained bool
+	// Unconfirmed is true if the operator did not create the PVC and has not found the cluster's data on it.
+	Unconfirmed bool
+	// Superseded is true if it holds data that an earlier, completed in-place restore of this cluster has replaced.
+	Superseded bool
+	// UpgradeFailed is true if its data cannot be upgraded to the version that the primary already runs.
+	UpgradeFailed bool
 }
 
 func (v View) count() int  { return v.State.Count(v.Cluster.Spec.Replicas, v.Existing) }

@@ -3,6 +3,7 @@
 package clusterstate
 
 import (
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -27,9 +28,25 @@ func (s *State) Storage() scaling.Storage {
 func (s *State) Volumes() map[string]scaling.Volume {
 	out := map[string]scaling.Volume{}
 	for name, claim := range s.Claims {
-		out[name] = scalingVolume(claim, s.Observations[name])
+		volume := scalingVolume(claim, s.Observations[name])
+		volume.Superseded, volume.UpgradeFailed = s.isSuperseded(name), s.failsUpgrade(name)
+		out[name] = volume
 	}
 	return out
+}
+
+// isSuperseded reports whether an instance has missed several in-place restores. After one, it sets its data aside.
+func (s *State) isSuperseded(name string) bool {
+	origin, marker := s.Cluster.Status.Origin, s.Observations[name].Snapshot.GetMarker()
+	return origin != nil && marker.GetInitialized() && marker.GetClusterUid() != HAOf(s.Cluster).ClusterUID &&
+		slices.Contains(origin.EarlierClusterUIDs, marker.GetClusterUid())
+}
+
+// failsUpgrade reports whether an instance cannot reach the primary's version. A failure with another version rolls
+// the update back instead.
+func (s *State) failsUpgrade(name string) bool {
+	own, primary := s.Observations[name].Snapshot, s.Observations[HAOf(s.Cluster).Primary].Snapshot
+	return own.GetUpgradeFailed() && own.GetMysqlVersion() == primary.GetMysqlVersion()
 }
 
 func scalingVolume(claim *corev1.PersistentVolumeClaim, reported Observation) scaling.Volume {
@@ -38,8 +55,9 @@ func scalingVolume(claim *corev1.PersistentVolumeClaim, reported Observation) sc
 		UID: string(claim.UID), Terminating: claim.DeletionTimestamp != nil,
 		Class: ptr.Deref(claim.Spec.StorageClassName, ""), Size: claim.Spec.Resources.Requests.Storage().Value(),
 		Used: reported.Snapshot.GetVolume().GetUsedBytes(), Generation: generation,
-		Reclone:  claim.Annotations[naming.AnnotationReclone] == "true",
-		Retained: claim.Annotations[naming.AnnotationRetained] != "",
+		Reclone:     claim.Annotations[naming.AnnotationReclone] == "true",
+		Retained:    claim.Annotations[naming.AnnotationRetained] != "",
+		Unconfirmed: claim.Annotations[naming.AnnotationUnconfirmed] != "",
 	}
 }
 

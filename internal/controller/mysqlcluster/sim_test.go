@@ -34,6 +34,8 @@ type simInstances struct {
 	versions map[string]string
 	// data holds the version of the data of each incarnation. If it is nil, all data is of dataSeries97.
 	data map[string]string
+	// unupgradable is an incarnation on whose data MySQL 9.7 does not start.
+	unupgradable string
 	// blockers is the answer to a preflight.
 	blockers *wire.PreflightReply
 	// logins and calls are the answers to the other checks, and unopened is what MySQL 9.7 cannot open.
@@ -115,6 +117,10 @@ func (s *simInstances) snapshot(name string, r planner.Report) *wire.Snapshot {
 			out.Marker.Version = s.dataOf(name, out.GetMarker().GetIncarnation())
 			out.Marker.Series = out.GetMarker().GetVersion()[:3]
 		}
+	}
+	out.UpgradeFailed = out.GetMarker().GetVersion() == "9.7.4" && out.GetMarker().GetIncarnation() == s.unupgradable
+	if out.GetUpgradeFailed() && r.State != planner.StateFenced {
+		out.State, out.Why, out.Server, out.Gtid, out.Ready = wire.State_STATE_DOWN, "mysqld exited", nil, nil, false
 	}
 	return out
 }

@@ -302,8 +302,9 @@ func (t transition) stop() {
 	case len(t.Pods) == 0:
 		old := cmp.Or(t.status.HA, &mysqlv1.HAStatus{})
 		t.status.HA = &mysqlv1.HAStatus{Revision: old.Revision + 1, Answered: old.Answered}
+		earlier := replacedClusterUIDs(t.status.Origin)
 		t.beginLoading()
-		t.status.Origin.ReplacedClusterUID = old.ClusterUID
+		t.status.Origin.ReplacedClusterUID, t.status.Origin.EarlierClusterUIDs = old.ClusterUID, earlier
 	case t.Now.Sub(t.restore.StepTime.Time) > stoppingTimeout:
 		t.abort(fmt.Sprintf("%v did not stop within %s; check their nodes and create the MySQLRestore again",
 			t.Pods, stoppingTimeout))

@@ -80,6 +80,9 @@ type Record struct {
 	Series string `json:"series,omitempty"`
 	// Version is the MySQL version that was last started on the datadir. Releases before 0.3.0 do not store it.
 	Version string `json:"version,omitempty"`
+	// Upgrading is true from a change of Version until mysqld responds. UpgradeStarts counts its starts meanwhile.
+	Upgrading     bool `json:"upgrading,omitempty"`
+	UpgradeStarts int  `json:"upgradeStarts,omitempty"`
 
 	// Base is the part of gtid_executed that is not in the binlogs, read at the first start of a datadir. After a clone,
 	// the whole history is only in the mysql.gtid_executed table (HA rule F12). If Base is nil, the GTID set cannot be
@@ -206,11 +209,28 @@ func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r = r.withHeader(o)
 	// Keep only the header. An old in-sync set stored under the newest revision would be mistaken for the newest set.
 	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Following: r.Order.Following}
-	r.Series, r.Version = "", ""
+	r.Series, r.Version, r.Upgrading, r.UpgradeStarts = "", "", false, 0
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false
 	r.RelayLogSuspect, r.WasPrimary, r.MayHaveTail, r.Starting, r.ReportedRelayGTIDs, r.SkipReason, r.Rewind = false, false, false, false, "", "", nil
 	return r
 }
+
+// WithStartOf returns the record before a mysqld of this version starts. It may convert the data even if it then fails.
+func (r Record) WithStartOf(version string) Record {
+	if r.Version != "" && r.Version != version {
+		r.Upgrading, r.UpgradeStarts = true, 0
+	}
+	if r.Version = version; r.Upgrading {
+		r.UpgradeStarts++
+	}
+	return r
+}
+
+// upgradeAttempts is how many starts must fail, because a single one may have been interrupted.
+const upgradeAttempts = 3
+
+// UpgradeFailed reports whether mysqld keeps failing to start on the data of another version.
+func (r Record) UpgradeFailed() bool { return r.UpgradeStarts > upgradeAttempts }
 
 func (r Record) withHeader(o *wire.Order) Record {
 	r = r.Clone()

@@ -50,7 +50,7 @@ func TestOrderChangesOnlyTheDataThatItNames(t *testing.T) {
 			got = refused
 		case !after.Initialized:
 			got = discarded
-		case after.Series != before.Series:
+		case after.Series != before.Series && after.Upgrading:
 			got = upgraded
 		}
 		if got != c.want || err == nil && Check(after, server) != nil {

@@ -1822,6 +1822,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: database
       type:
         scalar: string
+    - name: earlierClusterUIDs
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: gtidSet
       type:
         scalar: string

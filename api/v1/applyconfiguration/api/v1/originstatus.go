@@ -19,6 +19,9 @@ type OriginStatusApplyConfiguration struct {
 	// replacedClusterUID is ha.clusterUID of the data that an in-place restore replaced. An instance that starts with
 	// such data sets it aside and is cloned.
 	ReplacedClusterUID *string `json:"replacedClusterUID,omitempty"`
+	// earlierClusterUIDs are the values of replacedClusterUID of up to 16 earlier in-place restores, oldest first. An
+	// instance that still has such data is re-cloned onto a new PVC.
+	EarlierClusterUIDs []string `json:"earlierClusterUIDs,omitempty"`
 }
 
 // OriginStatusApplyConfiguration constructs a declarative configuration of the OriginStatus type for use with
@@ -96,5 +99,15 @@ func (b *OriginStatusApplyConfiguration) WithTime(value metav1.Time) *OriginStat
 // If called multiple times, the ReplacedClusterUID field is set to the value of the last call.
 func (b *OriginStatusApplyConfiguration) WithReplacedClusterUID(value string) *OriginStatusApplyConfiguration {
 	b.ReplacedClusterUID = &value
+	return b
+}
+
+// WithEarlierClusterUIDs adds the given value to the EarlierClusterUIDs field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the EarlierClusterUIDs field.
+func (b *OriginStatusApplyConfiguration) WithEarlierClusterUIDs(values ...string) *OriginStatusApplyConfiguration {
+	for i := range values {
+		b.EarlierClusterUIDs = append(b.EarlierClusterUIDs, values[i])
+	}
 	return b
 }
