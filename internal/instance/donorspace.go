@@ -34,7 +34,10 @@ func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-
 			if !low {
 				continue
 			}
-			if in.noteDonorSpaceLow(ctx, exhausted) {
+			if in.noteDonorSpaceLow(ctx) && exhausted {
+				in.mu.Lock()
+				in.donorExhausted = time.Now()
+				in.mu.Unlock()
 				close(mustEnd)
 				return
 			}
@@ -44,18 +47,15 @@ func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-
 	return mustEnd
 }
 
-// noteDonorSpaceLow reports whether the lease that ctx belongs to must end.
-func (in *inbox) noteDonorSpaceLow(ctx context.Context, exhausted bool) bool {
+// noteDonorSpaceLow marks the lease that ctx belongs to, and reports whether its relay logs can grow.
+func (in *inbox) noteDonorSpaceLow(ctx context.Context) bool {
 	in.mu.Lock()
 	defer in.mu.Unlock()
 	if ctx.Err() != nil || !in.lease.replica || in.lease.detached {
 		return false
 	}
 	in.lease.spaceLow = true
-	if exhausted {
-		in.donorExhausted = time.Now()
-	}
-	return exhausted
+	return true
 }
 
 // donorSpaceLow returns wire.Snapshot.DonorSpaceLow. The caller holds the lock.
