@@ -35,8 +35,9 @@ const (
 	Binlog Kind = "binlog"
 	// Lease keeps a clone donor ready until Release. Without a LeaseID, it ends with the connection.
 	Lease Kind = "lease"
-	// Resume replaces the connection of a lease, and Release is sent on that connection.
-	Resume  Kind = "resume"
+	// Resume replaces the connection of a lease.
+	Resume Kind = "resume"
+	// Release is sent on the connection of a lease, and ends it.
 	Release Kind = "release"
 	// Clone continues as a session on that donor.
 	Clone Kind = "clone"
