@@ -128,7 +128,7 @@ func replicaOnlyInstances(v View, primary Instance, electable []Instance) []Inst
 func couldReplicate(v View, primary, i Instance) bool {
 	r, live := i.live()
 	m, _ := r.Marker.Get()
-	if !live || !v.ownsData(m) || !hasGTIDSets(r) || terminating(i, r) || i.FenceWanted || !canCatchUp(primary, i) {
+	if !live || !v.ownsData(m) || !hasGTIDSets(r) || terminating(i, r) || i.FenceWanted || !v.canCatchUp(primary, i) {
 		return false
 	}
 	if r.State == StateOffline {
@@ -138,12 +138,13 @@ func couldReplicate(v View, primary, i Instance) bool {
 	return r.State == StateRunning && !broken(i) && primary.held().Contains(i.held())
 }
 
-// canCatchUp reports whether an instance is close to a new primary and lacks nothing that the primary has purged.
-func canCatchUp(primary, i Instance) bool {
+// canCatchUp reports whether an instance lacks nothing that a new primary has purged, and is close to it or cannot
+// come closer without a failover.
+func (v View) canCatchUp(primary, i Instance) bool {
 	theirs, _ := primary.Report.Get()
 	r, _ := i.Report.Get()
 	sets, _ := theirs.GTID.Get()
-	return i.held().Contains(sets.Purged) && isClose(theirs, r, growSlack)
+	return i.held().Contains(sets.Purged) && (isClose(theirs, r, growSlack) || v.isStranded(primary, i))
 }
 
 // assessPassedOver detects a member that answered the election too late and has unacknowledged transactions that the

@@ -94,3 +94,14 @@ func (v View) isDisconnected(m Member) bool {
 	s, _ := r.Server.Get()
 	return s.ReceiverDown > 0
 }
+
+// isStranded reports whether an instance stays behind for as long as a running primary is kept that a candidate cannot
+// reach: it is a paused donor, or has been disconnected for waitForPrimary. Waiting for it to come close would block
+// writes until the network heals.
+func (v View) isStranded(candidate, i Instance) bool {
+	_, primary, _ := v.primary()
+	r, _ := i.live()
+	s, _ := r.Server.Get()
+	return primary.State == StateRunning && v.isDisconnected(candidate.member()) &&
+		(i.fillsWithRelayLogs() || s.ReceiverDown >= waitForPrimary)
+}
