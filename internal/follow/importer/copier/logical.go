@@ -114,7 +114,7 @@ func (j *job) snapshot(ctx context.Context, s schema) (*outside.Snapshot, error)
 	j.begin(task.StageLocking, 0)
 	for attempt, began := 0, time.Now(); ; attempt++ {
 		tried := time.Now()
-		snapshot, err := j.source.Snapshot(ctx, s.listed, j.chooseLock(ctx, attempt), j.threads()+spareSessions)
+		snapshot, err := j.source.Snapshot(ctx, s.listed, j.source.ChooseLock(ctx, s.listed, attempt), j.threads()+spareSessions)
 		if err == nil && snapshot.PreparedXA {
 			snapshot.Close()
 			err = fmt.Errorf("%w: an XA transaction is prepared; commit it or roll it back", outside.ErrBusy)
@@ -127,12 +127,4 @@ func (j *job) snapshot(ctx context.Context, s schema) (*outside.Snapshot, error)
 			return nil, context.Cause(ctx)
 		}
 	}
-}
-
-func (j *job) chooseLock(ctx context.Context, attempt int) outside.Lock {
-	locks := []outside.Lock{outside.LockRead, outside.LockWrite}
-	if j.source.MayLockGlobally(ctx) {
-		locks = slices.Insert(locks, 0, outside.LockGlobal)
-	}
-	return locks[attempt%len(locks)]
 }

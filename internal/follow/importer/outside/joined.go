@@ -57,8 +57,8 @@ func (s *Server) SnapshotJoined(ctx context.Context, of []check.Table) (*Snapsho
 
 // SnapshotBusy is SnapshotJoined for tables that are never without a writer.
 func (s *Server) SnapshotBusy(ctx context.Context, of []check.Table) (*Snapshot, error) {
-	if s.MayLockGlobally(ctx) {
-		if snapshot, err := s.Snapshot(ctx, of, LockGlobal, 1); !errors.Is(err, ErrBusy) {
+	if s.mayLockGlobally(ctx) {
+		if snapshot, err := s.Snapshot(ctx, of, LockGlobal, 1); !errors.Is(err, ErrBusy) || s.needsGlobalLock(ctx, of) {
 			return snapshot, err
 		}
 	}

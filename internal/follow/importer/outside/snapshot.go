@@ -60,9 +60,26 @@ const (
 	LockGlobal
 )
 
-// MayLockGlobally is false while a long query runs. Even after a timeout, the flush of LockGlobal would block that
+// ChooseLock rotates through the locks that Snapshot permits. If there is none, Snapshot reports the cause.
+func (s *Server) ChooseLock(ctx context.Context, of []check.Table, attempt int) Lock {
+	locks := []Lock{LockGlobal, LockRead, LockWrite}
+	if !s.mayLockGlobally(ctx) {
+		locks = locks[1:]
+	} else if tooManyToName(of) {
+		return LockGlobal
+	}
+	return locks[attempt%len(locks)]
+}
+
+func tooManyToName(of []check.Table) bool { return check.LockTime(len(of)) > check.BriefLock }
+
+func (s *Server) needsGlobalLock(ctx context.Context, of []check.Table) bool {
+	return tooManyToName(of) && s.mayFlush(ctx)
+}
+
+// mayLockGlobally is false while a long query runs. Even after a timeout, the flush of LockGlobal would block that
 // query's tables until the query ends.
-func (s *Server) MayLockGlobally(ctx context.Context) bool {
+func (s *Server) mayLockGlobally(ctx context.Context) bool {
 	if !s.mayFlush(ctx) {
 		return false
 	}
@@ -104,7 +121,7 @@ const startSnapshot = "START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY"
 
 // Snapshot tries once, because clients wait for as long as it waits for a lock.
 func (s *Server) Snapshot(ctx context.Context, of []check.Table, lock Lock, sessions int) (*Snapshot, error) {
-	if lock != LockGlobal && lockTime(of, lock) > check.BriefLock && s.mayFlush(ctx) {
+	if lock != LockGlobal && s.needsGlobalLock(ctx, of) {
 		return nil, fmt.Errorf("%w: a long statement prevents the global read lock, and locking %d tables by name would stop "+
 			"its clients for too long; end that statement, or import from a replica", ErrBusy, len(of))
 	}
@@ -116,9 +133,24 @@ func (s *Server) Snapshot(ctx context.Context, of []check.Table, lock Lock, sess
 	snapshot := &Snapshot{Locked: conns[1], Sessions: conns[2:]}
 	if err := s.begin(ctx, conns[0], snapshot, of, lock); err != nil {
 		snapshot.Close()
-		return nil, err
+		return nil, explainTimeout(err, of, lock)
 	}
 	return snapshot, nil
+}
+
+// explainTimeout makes an attempt that ran out of time repeatable, also if it already had its locks.
+func explainTimeout(err error, of []check.Table, lock Lock) error {
+	switch {
+	case !errors.Is(err, context.DeadlineExceeded):
+		return err
+	case lock == LockGlobal && tooManyToName(of):
+		return fmt.Errorf("%w: a snapshot of %d tables under the global read lock did not begin within %s; if this persists, "+
+			"revoke RELOAD from the import's account to lock them by name, which can stop the source's clients for %s",
+			ErrBusy, len(of), lockTime(of, lock), lockTime(of, LockRead).Round(time.Second))
+	case errors.Is(err, ErrBusy):
+		return err
+	}
+	return fmt.Errorf("%w: a snapshot did not begin within %s; reduce the source's load (%w)", ErrBusy, lockTime(of, lock), err)
 }
 
 // sessions connects before anything is locked.
@@ -189,10 +221,14 @@ func (s *Server) pin(ctx context.Context, brief *sql.Conn, snapshot *Snapshot) e
 }
 
 func lockTime(of []check.Table, lock Lock) time.Duration {
-	if lock == LockGlobal {
-		of = slices.DeleteFunc(slices.Clone(of), check.Table.Transactional)
+	if lock != LockGlobal {
+		return check.LockTime(len(of))
 	}
-	return check.LockTime(len(of))
+	named := check.LockTime(len(slices.DeleteFunc(slices.Clone(of), check.Table.Transactional)))
+	if tooManyToName(of) { // the flush closes every open table, and no other lock is tried
+		return max(named, check.BriefLock)
+	}
+	return named
 }
 
 func lockStatements(of []check.Table, lock Lock) (lasting, momentary string) {

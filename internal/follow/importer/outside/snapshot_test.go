@@ -3,8 +3,10 @@
 package outside
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -35,8 +37,14 @@ func TestSnapshotStopsWritersOnlyBriefly(t *testing.T) {
 		snapshot, err := s.SnapshotJoined(t.Context(), listed) // LOCK TABLES would fail, because they do not exist
 		must(t, err)
 		snapshot.Close()
-		if got := lockTime(listed, LockGlobal); got != 2*time.Second {
+		if got := lockTime(listed, LockGlobal); got != check.BriefLock {
 			t.Errorf("an attempt may take %s", got)
+		}
+		for attempt, want := range []Lock{LockGlobal, LockRead, LockWrite} {
+			many, few := s.ChooseLock(t.Context(), listed, attempt), s.ChooseLock(t.Context(), listed[:3000], attempt)
+			if many != LockGlobal || few != want {
+				t.Errorf("attempt %d uses lock %d for many tables and %d for few", attempt, many, few)
+			}
 		}
 	})
 	t.Run("an attempt also ends on the server", func(t *testing.T) {
@@ -55,6 +63,16 @@ func TestSnapshotStopsWritersOnlyBriefly(t *testing.T) {
 		}
 		if from.Value(t, "SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE INFO LIKE 'LOCK TABLES%' AND COMMAND <> 'Killed'") != "0" {
 			t.Error("the server is still locking tables")
+		}
+	})
+	t.Run("the remedy for a timeout permits locks by name", func(t *testing.T) {
+		err := explainTimeout(context.DeadlineExceeded, listed, LockGlobal)
+		if !errors.Is(err, ErrBusy) || !strings.Contains(err.Error(), "revoke RELOAD") {
+			t.Errorf("the timeout gives %v", err)
+		}
+		from.Exec(t, "REVOKE RELOAD ON *.* FROM "+legacy.User)
+		if s.ChooseLock(t.Context(), listed, 0) != LockRead || s.needsGlobalLock(t.Context(), listed) {
+			t.Error("locks by name are still refused")
 		}
 	})
 }
