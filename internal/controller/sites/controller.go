@@ -95,6 +95,9 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	case err != nil: // the work queue's backoff could leave both sites closed for minutes
 		logr.FromContextOrDiscard(ctx).Error(err, "Failed to advance the site")
 	default:
+		if message := site.UnreadArchive(cluster.Status.Sites, status.Sites, facts.Report); message != "" {
+			r.Events.Publish(cluster, []events.Event{events.PromotedWithoutArchive(message)})
+		}
 		r.announceLeftovers(cluster, site.Leftovers(status.Sites, facts.Report), m)
 		r.Metrics.Observe(name, metrics.SiteState{
 			Role: string(status.Sites.Role), Reason: site.Condition(status).Reason, Term: status.Sites.Primary.Term, Delay: delay(cluster),

@@ -61,7 +61,12 @@ func TestPromotedSiteNamesLeftoversUntilTheyAreGone(t *testing.T) {
 		w.west.c.Status = Advance(w.west.c, Facts{Report: r})
 		w.west.obey()
 	}
+	forcing, unread := w.west.c.Status.Sites, Report{Unread: "no response"}
 	report(Report{Drained: true, Staged: []string{"_staged"}})
+	if open := w.west.c.Status.Sites; UnreadArchive(forcing, open, unread) == "" ||
+		UnreadArchive(forcing, open, Report{})+UnreadArchive(forcing, forcing, unread)+UnreadArchive(open, open, unread) != "" {
+		t.Error("want a warning only when the site opens with an unread archive")
+	}
 	w.settle()
 	report(Report{Leftovers: map[string][]string{"_staged": {"a"}, "building": {"b"}, "retried": {"c"}, "stopped": {"d"}}})
 	w.west.expect(t, mysqlv1.SitePrimary, mysqlv1.ReasonSiteLinkLost, ": a, b, d")

@@ -70,3 +70,12 @@ func (t *transition) force() {
 		t.enter(mysqlv1.SitePrimary)
 	}
 }
+
+// UnreadArchive returns the warning for a forced promotion that has just ended before the end of the archive, or "".
+func UnreadArchive(before, after *mysqlv1.SitesStatus, r Report) string {
+	if r.Unread == "" || before == nil || before.Role != mysqlv1.SiteForcing || after.Role != mysqlv1.SitePrimary {
+		return ""
+	}
+	return "this site was promoted without reading the other site's archive to its end (" + r.Unread + "); it may lack more " +
+		"transactions than were reported, so keep that archive, and restore it into a new cluster to recover them"
+}

@@ -102,6 +102,8 @@ type Report struct {
 	Obstacle string `json:"obstacle"`
 	// Drained is true if a forced promotion has nothing more to wait for.
 	Drained bool `json:"drained"`
+	// Unread is why a forced promotion has stopped waiting before the end of the archive, or empty.
+	Unread string `json:"unread,omitempty"`
 	// Archived is the content of the timeline that a forced promotion has found in the archive.
 	Archived gtid.Set `json:"archived"`
 	// Staged has the prefix of each table restore's databases, during a forced promotion.

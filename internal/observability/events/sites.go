@@ -26,3 +26,11 @@ const ReasonPromotionLeftovers mysqlv1.Reason = "PromotionLeftovers"
 func PromotionLeftovers(message string) Event {
 	return warning(ReasonPromotionLeftovers, "Sites", "Sites: %s", message)
 }
+
+// ReasonPromotedWithoutArchive is the reason of PromotedWithoutArchive.
+const ReasonPromotedWithoutArchive mysqlv1.Reason = "PromotedWithoutArchive"
+
+// PromotedWithoutArchive is recorded when a forced promotion opens a site that could not read the archive to its end.
+func PromotedWithoutArchive(message string) Event {
+	return warning(ReasonPromotedWithoutArchive, "Sites", "Sites: %s", message)
+}

@@ -46,6 +46,8 @@ type Agent struct {
 	lessor    link.Lessor
 	// archive is that of the other site, or nil.
 	archive *repository.Repository
+	// locating is the activity of readArchive, and searching that of searchArchive.
+	locating, searching activity
 
 	mu        sync.Mutex
 	request   site.Request
@@ -119,6 +121,7 @@ func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 	a.observe(ctx)
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	a.noteActivity(time.Now())
 	state, sent := a.state(), binlog.NewGTIDs(a.progress.sent)
 	if a.progress.admitted.Number > 0 {
 		sent.Add(a.progress.admitted)
@@ -128,7 +131,8 @@ func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 		Measured: state.Measured, Local: a.noOps(), PreparedXA: a.sample.preparedXA,
 		Peer: a.contact.peer, Silence: a.contact.silence(time.Now()),
 		Drained: r.State.Role == mysqlv1.SiteForcing && a.sample.known && a.refusal(state) == "" &&
-			a.progress.drained(time.Now(), a.archive != nil),
+			a.progress.drained(state.Time, a.archive != nil),
+		Unread: a.whyUnread(state.Time),
 	}
 }
 

@@ -17,7 +17,7 @@ const (
 	problemGrace = 15 * time.Second
 	// drainGrace lets a reachable site close and confirm a forced promotion, and lets an archiver finish its upload.
 	drainGrace = 5 * time.Second
-	// archiveGrace is how long a forced promotion waits for an archive, which may hold all that a delay has withheld.
+	// archiveGrace is how long a forced promotion waits for an archive without progress.
 	archiveGrace = time.Minute
 )
 
@@ -29,7 +29,8 @@ type progress struct {
 	lag      feed.LagMeter
 	timeline string
 	applier  feed.ApplierFailure
-	// sent is what the primary has received, as of sentAt when it last grew. idle is true if it has applied all of that.
+	// sent is what the primary has received, and idle is true if it has applied all of that. sentAt is when sent last
+	// grew, or reading the archive last made progress.
 	sent            gtid.Set
 	sentAt          time.Time
 	connected, idle bool
@@ -45,6 +46,8 @@ type reading struct {
 	failed  time.Time
 	// ended is when the archive was found to have nothing more.
 	ended time.Time
+	// aborted is when the last failed attempt to read the archive began.
+	aborted time.Time
 }
 
 // drain is the state of a forced promotion.
@@ -119,4 +122,10 @@ func (p *progress) drained(now time.Time, hasArchive bool) bool {
 		return false
 	}
 	return !hasArchive || quiet > archiveGrace
+}
+
+// timedOut reports whether only archiveGrace has ended the wait for an archive.
+func (p *progress) timedOut(now time.Time) bool {
+	_, broken := p.applier.Cause()
+	return p.drained(now, true) && !broken && !p.reached && !p.stopped && !p.ended.After(p.began)
 }

@@ -3,8 +3,10 @@
 package agent
 
 import (
+	"cmp"
 	"context"
 	"slices"
+	"strings"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -23,8 +25,8 @@ const maxUnarchived = 1000
 // search is the result of the last attempt.
 type search struct {
 	site.Archived
-	failure string
-	ended   time.Time
+	failure      string
+	began, ended time.Time
 }
 
 // searchDue forgets the result once no promotion is requested. The caller holds the lock.
@@ -55,16 +57,21 @@ func (a *Agent) searchArchive(ctx context.Context) {
 			a.locked(func() { a.search.failure, a.search.ended = "search the archive: "+objectstore.Cause(err), time.Now() })
 		}
 	}
+	began := time.Now()
 	// Each request ends if it stalls. With a deadline for all of them, a large archive could never be searched.
 	found, err := a.findTimeline(objectstore.WatchRetries(ctx, fail), data)
-	if fail(err); err == nil {
-		a.locked(func() { a.search = search{Archived: found, ended: time.Now()} })
-	}
+	fail(err)
+	a.locked(func() {
+		a.noteActivity(time.Now())
+		if a.search.began = began; err == nil {
+			a.search = search{Archived: found, began: began, ended: time.Now()}
+		}
+	})
 }
 
 // findTimeline examines what a timeline lacks, because a recreated site no longer knows its no-ops.
 func (a *Agent) findTimeline(ctx context.Context, data gtid.Set) (site.Archived, error) {
-	timelines, err := listArchive(ctx, a.archive)
+	timelines, err := listArchive(a.searching.watch(ctx, a.archive))
 	if err != nil {
 		return site.Archived{}, err
 	}
@@ -103,7 +110,18 @@ func listArchive(ctx context.Context, archive *repository.Repository) (list []si
 // refusal is called with the lock held.
 func (a *Agent) refusal(self site.State) string {
 	if a.route.timeline != "" {
-		return a.source(self).Refusal(a.progress.failure)
+		return a.source(self).Refusal(cmp.Or(a.progress.failure, a.whyUnread(self.Time)))
 	}
 	return a.source(self).Refusal(a.search.failure)
+}
+
+// whyUnread returns why a forced promotion has stopped waiting for the archive, or "". The caller holds the lock.
+func (a *Agent) whyUnread(now time.Time) string {
+	switch {
+	case a.archive == nil || a.request.State.Role != mysqlv1.SiteForcing || !a.progress.timedOut(now):
+		return ""
+	case a.route.timeline == "":
+		return cmp.Or(a.search.failure, "no archived binlogs have been found that continue this site's data")
+	}
+	return cmp.Or(strings.TrimSuffix(a.progress.failure, remedyRebuild), "the archive has not responded for a minute")
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
@@ -98,7 +99,7 @@ func (a *Agent) follow(ctx context.Context, to feed.Follower, r route, rerouted 
 		case <-ctx.Done():
 		}
 	}()
-	tail := &repository.Tail{Repository: a.archive, Timeline: r.timeline}
+	tail := &repository.Tail{Timeline: r.timeline}
 	for wait := time.Duration(0); backoff.Sleep(ctx, wait) && !to.Broken(); {
 		var problem feed.Problem
 		if wait = retryInterval; r.stream {
@@ -122,9 +123,16 @@ func (a *Agent) readStream(ctx context.Context, to feed.Follower, r route) feed.
 	return problem
 }
 
+// receiver is the part of a feed.Follower that takes archived binlogs.
+type receiver interface {
+	Has() gtid.Set
+	SendFile(ctx context.Context, file io.Reader, discarded gtid.Set) error
+}
+
 // readArchive returns how long to wait before the next attempt.
-func (a *Agent) readArchive(ctx context.Context, to feed.Follower, tail *repository.Tail) time.Duration {
+func (a *Agent) readArchive(ctx context.Context, to receiver, tail *repository.Tail) time.Duration {
 	began := time.Now()
+	ctx, tail.Repository = a.locating.watch(ctx, a.archive)
 	// The store repeats a failed request for minutes.
 	ctx = objectstore.WatchRetries(ctx, func(err error) {
 		if err != nil {
@@ -150,6 +158,7 @@ func (a *Agent) readArchive(ctx context.Context, to feed.Follower, tail *reposit
 		}
 		return time.Second
 	}
+	a.progress.aborted = began
 	return failureInterval
 }
 
