@@ -54,7 +54,8 @@ func (a *Agent) searchArchive(ctx context.Context) {
 	}
 	fail := func(err error) {
 		if err != nil {
-			a.locked(func() { a.search.failure, a.search.ended = "search the archive: "+objectstore.Cause(err), time.Now() })
+			cause := cmp.Or(objectstore.Cause(err), err.Error())
+			a.locked(func() { a.search.failure, a.search.ended = "search the archive: "+cause, time.Now() })
 		}
 	}
 	began := time.Now()
