@@ -61,6 +61,10 @@ nav:
   - reference/updates.md
   - reference/accounts.md
   - reference/sites.md
+  - reference/failover.md
+  - reference/router.md
+  - reference/imports.md
+  - reference/table-restores.md
   - reference/autopilot.md
   - reference/network.md
   - reference/olm.md

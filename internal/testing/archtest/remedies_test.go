@@ -24,7 +24,8 @@ func TestRemediesDoNotRewriteTheSource(t *testing.T) {
 	for pattern, paths := range map[*regexp.Regexp][]string{
 		sourceRewrite: {"README.md", "docs/*.md", "internal/*.go"},
 		tableRewrite: {
-			"docs/import.md", "internal/follow/importer/*.go", "internal/follow/feed/*.go", "internal/controller/liveimport/*.go",
+			"docs/import.md", "docs/reference/imports.md",
+			"internal/follow/importer/*.go", "internal/follow/feed/*.go", "internal/controller/liveimport/*.go",
 			"internal/plugin/import*.go", "internal/plugin/cutover.go", "internal/observability/monitoring/alerts_import.go",
 		},
 	} {
