@@ -127,6 +127,8 @@ func (m *Manager) grantLease(recipient string, cancel context.CancelFunc) (*mysq
 		return nil, refuse("the instance is already the clone donor for " + m.inbox.lease.recipient)
 	case m.inbox.db == nil || m.inbox.job != nil || !rec.Initialized:
 		return nil, refuse("the donor's mysqld is not responding, or its data is incomplete")
+	case recipient == naming.IdentityBackup && rec.Order.Role != wire.Role_ROLE_PRIMARY && m.inbox.donorSpaceLow():
+		return nil, status.Error(codes.ResourceExhausted, donorSpaceExhausted) // the backup then tries another donor
 	}
 	m.inbox.lease = &donorLease{
 		recipient: recipient, replica: rec.Order.Role != wire.Role_ROLE_PRIMARY, source: rec.Order.Source, cancel: cancel,

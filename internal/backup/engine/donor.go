@@ -89,7 +89,7 @@ func (b clusterBackup) chooseDonor(ctx context.Context, prepare func(*donor) err
 	if err != nil {
 		return donor{}, err
 	}
-	return firstDonor(b.Task.Backup.Donors, func(name string, lastResort bool) (donor, error) {
+	return firstDonor(b.Task.Backup.Donors, primary.Instance.Name, func(name string, lastResort bool) (donor, error) {
 		d, err := b.connectDonor(ctx, name, func(d *donor) error {
 			lacking := func() (int64, error) { return d.lacking(ctx, primary.Executed) }
 			if err := awaitCatchUp(lacking, lastResort, b.Report); err != nil {
@@ -107,8 +107,9 @@ func (b clusterBackup) chooseDonor(ctx context.Context, prepare func(*donor) err
 // errCatchingUp means that a donor is behind, but is applying transactions.
 var errCatchingUp = errors.New("it is still catching up")
 
-// firstDonor tries the donors in order. If none is ready, it returns to those that were catching up.
-func firstDonor(names []string, try func(name string, lastResort bool) (donor, error)) (donor, error) {
+// firstDonor tries the donors in order. If none is ready, it returns to those that were catching up. The primary
+// is added if a replica lacks space for relay logs, because every retry would otherwise be aborted in the same way.
+func firstDonor(names []string, primary string, try func(name string, lastResort bool) (donor, error)) (donor, error) {
 	var refusals []string
 	for i, queue := 0, slices.Clone(names); i < len(queue); i++ {
 		switch d, err := try(queue[i], i >= len(names)); {
@@ -116,6 +117,9 @@ func firstDonor(names []string, try func(name string, lastResort bool) (donor, e
 			return d, err
 		case errors.Is(err, errCatchingUp):
 			queue = append(queue, queue[i])
+		case source.LacksSpace(err) && !slices.Contains(queue, primary):
+			queue = append(queue, primary)
+			fallthrough
 		default:
 			refusals = append(refusals, queue[i]+": "+err.Error())
 		}
@@ -194,7 +198,7 @@ func (d donor) use(ctx context.Context, use func(context.Context, donor) error) 
 	select {
 	case <-d.lease.Lost:
 		if err != nil {
-			return fmt.Errorf("donor %s stopped, or was needed for a failover or to rebuild a replica: %w", d.Name, err)
+			return fmt.Errorf("the lease of donor %s ended: %w: %w", d.Name, d.lease.Cause(), err)
 		}
 	default:
 	}

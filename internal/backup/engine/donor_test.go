@@ -9,6 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"google.golang.org/grpc/codes"
+	"google.golang.org/grpc/status"
+
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -21,7 +24,7 @@ func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
-			d, err := firstDonor(strings.Fields(donors), func(name string, lastResort bool) (donor, error) {
+			d, err := firstDonor(strings.Fields(donors), "primary", func(name string, lastResort bool) (donor, error) {
 				return donor{Instance: task.Instance{Name: name}}, awaitCatchUp(func() (int64, error) {
 					<-time.After(time.Second)
 					left := 7200 - int64(time.Since(began).Seconds())
@@ -32,5 +35,20 @@ func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
 				t.Errorf("donors %s: got %q, want %q", donors, got, want)
 			}
 		})
+	}
+}
+
+func TestBackupUsesThePrimaryOnlyIfAReplicaLacksSpace(t *testing.T) {
+	refusals := map[string]codes.Code{"full": codes.ResourceExhausted, "busy": codes.Unavailable}
+	for donors, want := range map[string]string{"full": "primary", "full ready": "ready", "busy": ""} {
+		d, err := firstDonor(strings.Fields(donors), "primary", func(name string, _ bool) (donor, error) {
+			if code, refuses := refusals[name]; refuses {
+				return donor{}, fmt.Errorf("request a lease: %w", status.Error(code, name))
+			}
+			return donor{Instance: task.Instance{Name: name}}, nil
+		})
+		if d.Name != want {
+			t.Errorf("firstDonor(%s) = %q, %v, want %q", donors, d.Name, err, want)
+		}
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 // TestDonors checks which instances can be clone donors, and what a clone may replace.
@@ -201,26 +202,25 @@ func TestDonorVolumeIsNotFilledByRelayLogs(t *testing.T) {
 	app := w.connect("db-0")
 	app.exec("CREATE TABLE blobs (id INT PRIMARY KEY, b LONGBLOB)")
 	write := func() { app.exec("REPLACE INTO blobs VALUES (1, REPEAT(RANDOM_BYTES(1024), 128))") }
-	donateUntilLow := func() wire.Instance_LendCloneClient {
+	leaveLittleSpace := func() {
 		v.fill()
 		info, err := v.filler.Stat()
 		w.must(err)
 		w.must(v.filler.Truncate(info.Size() - 64<<20))
-		stream, err := w.dial(donor, instanceIdentity("db-0")).LendClone(t.Context(), &wire.LendCloneRequest{Recipient: "db-0"})
-		w.must(err)
-		_, err = stream.Recv()
-		w.must(err)
-		w.eventually("the donor is low on space", func() bool { write(); return w.snapshot(donor).GetDonorSpaceLow() })
-		return stream
 	}
 
 	// Outside the in-sync set, the lease and the relay logs outlast the stopped receiver, until the donor is needed.
-	stream := donateUntilLow()
+	leaveLittleSpace()
+	stream, err := w.dial(donor, instanceIdentity("db-0")).LendClone(t.Context(), &wire.LendCloneRequest{Recipient: "db-0"})
+	w.must(err)
+	_, err = stream.Recv()
+	w.must(err)
+	w.eventually("the donor is low on space", func() bool { write(); return w.snapshot(donor).GetDonorSpaceLow() })
 	acknowledged := w.receivedOnly(donor)
 	w.shrink(donor)
 	pause := w.replicaOrder()
 	pause.Source, pause.SourceHost, pause.SourcePort = "", "", 0
-	_, err := w.pool.SetRole(t.Context(), w.instances[donor].key(), pause)
+	_, err = w.pool.SetRole(t.Context(), w.instances[donor].key(), pause)
 	w.must(err)
 	before := held(w.await(donor, "its receiver is stopped", w.applied))
 	for range 100 {
@@ -237,13 +237,24 @@ func TestDonorVolumeIsNotFilledByRelayLogs(t *testing.T) {
 	w.equal()
 
 	// In the set, it acknowledges every write and ends the lease.
-	stream = donateUntilLow()
+	cluster := w.backupCluster()
+	backup, err := source.New(*cluster, w.ha.uid)
+	w.must(err)
+	t.Cleanup(func() { _ = backup.Close() })
+	leaveLittleSpace()
+	lease, err := backup.Lease(t.Context(), cluster.Instances[1])
+	w.must(err)
+	w.await(donor, "it is a donor", (*wire.Snapshot).GetLending)
 	w.eventually("the lease ends", func() bool { write(); return !w.snapshot(donor).GetLending() })
 	v.free()
-	_, err = stream.Recv()
-	w.wantCode(err, "ResourceExhausted")
+	if <-lease.Lost; !strings.Contains(lease.Cause().Error(), "no space for more relay logs") {
+		t.Errorf("the lease ended with %v, want the lack of space", lease.Cause())
+	}
 	w.equal()
 	if s := w.snapshot(donor); !s.GetDonorSpaceLow() || s.GetMysqldExits() > 0 {
 		t.Errorf("want a running donor that is avoided for the next clone: %v", s)
+	}
+	if _, err := backup.Lease(t.Context(), cluster.Instances[1]); !source.LacksSpace(err) {
+		t.Errorf("the next Lease() = %v, want a refusal for lack of space", err)
 	}
 }

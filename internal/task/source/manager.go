@@ -4,6 +4,7 @@ package source
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -106,6 +107,8 @@ type Lease struct {
 	Settings map[string]string
 	// Lost is closed when the lease has ended, for example because a failover needs the donor.
 	Lost <-chan struct{}
+	// Cause returns why the lease ended. It is valid once Lost is closed.
+	Cause func() error
 	// Release ends the lease. It may be called more than once.
 	Release func()
 }
@@ -137,13 +140,28 @@ func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, erro
 		return Lease{}, fmt.Errorf("request a donor lease: %w", managerError(instance, err))
 	}
 	lost := make(chan struct{})
+	var cause error
 	go func() {
 		defer close(lost)
 		defer end()
-		_, _ = stream.Recv() // nothing more is sent, so this returns when the lease ends
+		_, cause = stream.Recv() // nothing more is sent, so this returns when the lease ends
 	}()
-	return Lease{Settings: reply.GetSettings(), Lost: lost, Release: func() { end(); <-lost }}, nil
+	return Lease{
+		Settings: reply.GetSettings(), Lost: lost,
+		Cause: func() error { return leaseEnd(cause) }, Release: func() { end(); <-lost },
+	}, nil
 }
+
+// leaseEnd explains the error that ended the stream of a lease.
+func leaseEnd(err error) error {
+	if status.Code(err) == codes.Canceled {
+		return errors.New("it stopped, or was needed for writes, for a failover or to rebuild a replica")
+	}
+	return errors.New(status.Convert(err).Message())
+}
+
+// LacksSpace reports whether an instance refused a lease because relay logs would fill its volume.
+func LacksSpace(err error) bool { return status.Code(err) == codes.ResourceExhausted }
 
 // CommitEmpty asks a primary that accepts writes to commit empty transactions with these GTIDs. It does not wait.
 func (c *Client) CommitEmpty(ctx context.Context, primary task.Instance, set gtid.Set) error {
