@@ -23,8 +23,9 @@ const (
 	interval = time.Second
 	// retryInterval is longer, because each attempt delays writes to the table.
 	retryInterval = 30 * time.Second
-	// checkTimeout allows for reading a table that ALTER TABLE has just copied.
-	checkTimeout = 6 * time.Hour
+	// lookupTimeout bounds the queries before a comparison. The comparison has no limit, because a table that exceeded
+	// it would be read again forever.
+	lookupTimeout = 10 * time.Minute
 )
 
 // New returns the component.
@@ -91,8 +92,10 @@ func (w *watcher) pass(ctx context.Context, env component.Env, db *sql.DB) error
 
 // settle compares a table if this instance is the open primary. It reports whether the table needs no further check.
 func settle(ctx context.Context, env component.Env, db *sql.DB, t autonumber.Table) (done bool, err error) {
-	ctx, cancel := context.WithTimeout(ctx, checkTimeout)
+	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
+	lookup := time.AfterFunc(lookupTimeout, cancel)
+	defer lookup.Stop()
 	conn, err := db.Conn(ctx)
 	if err != nil {
 		return false, err
@@ -107,6 +110,7 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t autonumber.Tab
 	if snapshot, _ := env.Latest(); err != nil || done || !isOpen(snapshot) {
 		return done, errors.Join(err, conn.Close())
 	}
+	lookup.Stop()
 	go cancelWhenClosing(ctx, env, cancel)
 	err = compare(ctx, conn, t)
 	_ = conn.Close() // rolls back; a canceled connection is already closed
