@@ -90,6 +90,16 @@ func (v View) closePrimary() Step {
 	return wait(ReasonHibernating, "waiting for the last binlogs to be archived")
 }
 
+// FlushesFirst reports whether a step stops pods whose instances should write their dirty pages beforehand.
+func (v View) FlushesFirst(step Step) bool {
+	return v.State.Phase == Closing && step.Action == ActionStore && step.State.Phase == Stopping
+}
+
+// WhileFlushing returns what replaces such a step for as long as a flush makes progress.
+func WhileFlushing() Step {
+	return wait(ReasonHibernating, "flushing dirty pages before the pods stop")
+}
+
 // closedSet returns the executed set of the primary once it has closed on a drain order.
 func (v View) closedSet() (executed string, closed bool) {
 	r, _ := live(v.instance(v.Cluster.HA.Primary))

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -39,11 +40,27 @@ func (r *Reconciler) reconcileScaling(ctx context.Context, s *scope) kube.Outcom
 		return kube.Retry(err)
 	}
 	next := scaling.Next(view)
+	if view.FlushesFirst(next) && r.flushAll(ctx, s) {
+		next = scaling.WhileFlushing()
+	}
 	s.found.scaling = next
 	if err := scaling.Check(view, next); err != nil {
 		return kube.Retry(fmt.Errorf("check step %s: %w", next.Action, err))
 	}
 	return kube.From(r.executeScaling(ctx, s, next)).Merge(scalingRequeue(next))
+}
+
+// flushAll makes the members and the read replicas write their dirty pages, and reports whether any is still doing so.
+func (r *Reconciler) flushAll(ctx context.Context, s *scope) (wait bool) {
+	actor := r.actor(s)
+	actor.State.Observations = maps.Clone(s.observations)
+	for name := range s.readPods {
+		actor.State.Observations[name] = r.Instances.Observe(actor.State.Key(name))
+	}
+	for name := range actor.State.Observations {
+		wait = actor.Flush(ctx, name) || wait
+	}
+	return wait
 }
 
 func (r *Reconciler) executeScaling(ctx context.Context, s *scope, next scaling.Step) error {
@@ -156,6 +173,9 @@ func (r *Reconciler) holdForHibernation(ctx context.Context, s *scope) (out kube
 		return kube.Done(), false
 	}
 	next := scaling.Next(view)
+	if view.FlushesFirst(next) {
+		next = scaling.WhileFlushing()
+	}
 	s.found.decision, s.found.planned = planner.Decision{
 		Reason: planner.Reason(hibernationReason(state)), Because: []string{next.Message}, Orders: orders,
 		Available: planner.Of(false), Progressing: state.Phase != scaling.Hibernated,

@@ -35,3 +35,15 @@ func TestUpdateWaitsForTheFlush(t *testing.T) {
 		t.Error("the pod was deleted during the flush")
 	}
 }
+
+func TestHibernationWaitsForTheFlush(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 2)
+	dirty := dirtyInstances{e.r.Instances, map[string]int{"c-0": 5, "c-1": 10}}
+	e.r.Instances = dirty
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = true })
+	e.runUntil("hibernated", func(c *mysqlv1.MySQLCluster) bool { return c.Status.Phase == "Hibernated" })
+	if dirty.left["c-0"]+dirty.left["c-1"] > 0 {
+		t.Errorf("the pods were stopped during the flush: %v", dirty.left)
+	}
+}
