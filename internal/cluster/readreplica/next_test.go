@@ -228,3 +228,40 @@ func TestCrashLoopingReadReplicasAreUpdatedFirst(t *testing.T) {
 		{"not without a change", func(_ *View, a, _ *Replica) { a.Pod.CrashLooping = true }, "2, Serving*, Serving*"},
 	})
 }
+
+func TestUpdateExcludesOthersOnlyWhileItAdvances(t *testing.T) {
+	recovering := func(r *Replica) { r.Pod.Revision, r.Report.Ready = "b", false }
+	for name, test := range map[string]struct {
+		change func(*Replica)
+		want   Action
+		lasts  bool
+	}{
+		"flush":    {func(*Replica) {}, ActionDeletePod, true},
+		"recovery": {func(r *Replica) { recovering(r); r.Advancing = true }, ActionNone, true},
+		"stalled":  {recovering, ActionNone, false},
+		"resize":   {func(r *Replica) { r.Pod.Online, r.Advancing = true, true }, ActionApply, true},
+		"flush after an online change": {func(r *Replica) {
+			r.Pod.Online = true
+			stored(r, mysqlv1.ReadReplicaUpdating, time.Minute)
+		}, ActionDeletePod, true},
+	} {
+		v := healthy()
+		v.Update.Target, v.Update.MayBegin = "b", false
+		r := &v.Replicas[1]
+		stored(r, mysqlv1.ReadReplicaUpdating, v.Update.Timeout)
+		test.change(r)
+		for range 3600 {
+			d := Next(v).Decisions[1]
+			if d.Action != test.want {
+				t.Fatalf("%s: action %q after %s, want %q", name, d.Action, v.Now.Sub(now), test.want)
+			}
+			if d.FlushesFirst() {
+				d = v.WhileFlushing(d)
+			}
+			r.Stored, v.Now = d.ReadReplicaStatus, v.Now.Add(time.Second)
+		}
+		if lasts := Updating([]mysqlv1.ReadReplicaStatus{r.Stored}, v.Now) != ""; lasts != test.lasts {
+			t.Errorf("%s: updating after an hour = %v, want %v", name, lasts, test.lasts)
+		}
+	}
+}

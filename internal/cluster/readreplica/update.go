@@ -161,8 +161,7 @@ func (v View) beginUpdate(decisions []Decision) {
 
 // continueUpdate reports whether the update of a read replica is still in progress.
 func (v View) continueUpdate(r Replica, d *Decision) bool {
-	// An online change that takes half of the timeout gives way to a restart.
-	online := r.Pod.Online && !r.Pod.CrashLooping && r.Stored.Deadline.Sub(v.Now) > v.Update.Timeout/2
+	online := v.staysOnline(r)
 	switch {
 	case !v.isOutdated(r):
 		if d.Serving || r.Pod.Failure != "" {
@@ -176,5 +175,36 @@ func (v View) continueUpdate(r Replica, d *Decision) bool {
 		d.Action, d.Serving = ActionDeletePod, false
 	}
 	d.State, d.Deadline = mysqlv1.ReadReplicaUpdating, r.Stored.Deadline
+	if r.Advancing && (online || !v.isOutdated(r)) {
+		v.extend(d, v.Update.Timeout)
+	}
 	return true
+}
+
+// staysOnline reports whether a change is applied without a restart. It gives way to one at half of the timeout.
+func (v View) staysOnline(r Replica) bool {
+	return r.Pod.Online && !r.Pod.CrashLooping && r.Stored.Deadline.Sub(v.Now) > v.Update.Timeout/2
+}
+
+// extend keeps the deadline about limit ahead. It renews it in steps, because each renewal is a write.
+func (v View) extend(d *Decision, limit time.Duration) {
+	if d.Deadline.Sub(v.Now) < limit-limit/4 {
+		d.Deadline = v.after(limit)
+	}
+}
+
+// FlushesFirst reports whether a decision deletes a pod whose mysqld should write its dirty pages beforehand.
+func (d Decision) FlushesFirst() bool {
+	return d.Action == ActionDeletePod && d.State == mysqlv1.ReadReplicaUpdating
+}
+
+// WhileFlushing returns what replaces such a decision for as long as the flush makes progress.
+func (v View) WhileFlushing(d Decision) Decision {
+	limit := v.Update.Timeout
+	if v.replica(d.Name).Pod.Online {
+		limit = limit/2 - time.Second // more would resume the online change that has timed out
+	}
+	d.Action, d.Message = ActionNone, "flushing its dirty pages before the restart"
+	v.extend(&d, limit)
+	return d
 }

@@ -60,6 +60,8 @@ type Replica struct {
 	// operator began to wait for one.
 	Report  *Report
 	Silence time.Duration
+	// Advancing is true if its recovery, its catch-up or the resize of its buffer pool makes progress.
+	Advancing bool
 }
 
 // Pod is the state of a read replica's pod. The zero value means that there is none.

@@ -50,3 +50,17 @@ func TestRunningCheckOutlastsTheTimeout(t *testing.T) {
 	w.v.Update.Checks.Replica.Running = false
 	w.runUntil(PhaseRollingBack)
 }
+
+func TestUpdateWaitsOnlyWhileAResizeAdvances(t *testing.T) {
+	w := changed(t, "b")
+	w.online = func(string, string) OnlineState { return OnlineInProgress }
+	for range 3600 {
+		w.at("c-2").Advancing = true
+		w.run(1)
+	}
+	if p := w.v.Update.Progress; p.Phase != PhaseCanary || w.v.isOverdue(p) {
+		t.Fatalf("progress = %+v, want a canary that has time left", p)
+	}
+	w.at("c-2").Advancing = false
+	w.runUntil(PhaseRollingBack)
+}

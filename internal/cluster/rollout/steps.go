@@ -153,7 +153,10 @@ func applyOnline(v View, p Progress, i Instance) (Progress, Step) {
 		return AfterOnline(p, OnlineResult{State: OnlineFailed, Message: i.Crash}), Step{}
 	case !isOnline(v, p, i):
 		return p.released(), Step{}
-	case v.isOverdue(p) && i.Pod.Applying:
+	case !i.Pod.Applying:
+	case i.Advancing:
+		p = v.extend(p, v.Update.Strategy.Timeout)
+	case v.isOverdue(p):
 		message := fmt.Sprintf("the change was not applied within %s", v.Update.Strategy.Timeout)
 		return AfterOnline(p, OnlineResult{State: OnlineFailed, Message: message}), Step{}
 	}

@@ -4,6 +4,7 @@ package clusterstate
 
 import (
 	"cmp"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -64,4 +65,13 @@ func containerLoops(pod *corev1.Pod, now time.Time) bool {
 		return c.RestartCount > 0 // the last exit is not counted yet
 	}
 	return false
+}
+
+// IsAdvancing is false once mysqld or its container has exited. A recovery that always runs out of memory would
+// otherwise count as progress forever.
+func IsAdvancing(reported *wire.Snapshot, pod *corev1.Pod) bool {
+	restarted := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
+		return c.Name == naming.ContainerMySQL && c.RestartCount > 0
+	})
+	return reported.GetAdvancing() && reported.GetMysqldExits() == 0 && !restarted
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
@@ -68,7 +67,7 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 	}
 	if reported := s.observations[i.Name].Snapshot; i.Reachable && clusterstate.IsReportOf(reported, pod) {
 		addReportedFacts(reported, s.progress(), i)
-		i.Advancing = isAdvancing(reported, pod)
+		i.Advancing = clusterstate.IsAdvancing(reported, pod)
 		if s.awaitsVersionCommand(i.Name) {
 			i.Crash = ""
 		}
@@ -113,13 +112,4 @@ func addReportedFacts(reported *wire.Snapshot, p rollout.Progress, i *rollout.In
 	if restarts && !p.SoakEnd.IsZero() && p.Instance == i.Name {
 		i.Crash = "mysqld exited and is being restarted"
 	}
-}
-
-// isAdvancing is false once mysqld or its container has exited. A recovery that always runs out of memory would
-// otherwise count as progress forever.
-func isAdvancing(reported *wire.Snapshot, pod *corev1.Pod) bool {
-	restarted := slices.ContainsFunc(pod.Status.ContainerStatuses, func(c corev1.ContainerStatus) bool {
-		return c.Name == naming.ContainerMySQL && c.RestartCount > 0
-	})
-	return reported.GetAdvancing() && reported.GetMysqldExits() == 0 && !restarted
 }

@@ -72,11 +72,8 @@ func (r *Reconciler) execute(ctx context.Context, s *scope, d readreplica.Decisi
 	return nil
 }
 
-// deletePod deletes the pod of a read replica, in an update once it has flushed its dirty pages.
+// deletePod deletes the pod of a read replica.
 func (r *Reconciler) deletePod(ctx context.Context, s *scope, d readreplica.Decision) error {
-	if d.State == mysqlv1.ReadReplicaUpdating && r.actor(s).Flush(ctx, d.Name) {
-		return nil
-	}
 	deleted, err := kube.DeleteExact(ctx, r.Client, s.readPods[d.Name])
 	if deleted && d.Revision != s.target.Name {
 		s.events = append(s.events, events.PodUpdated(d.Name, s.target.Name))

@@ -157,8 +157,14 @@ func (r *Reconciler) converge(ctx context.Context, s *scope) error {
 	if s.target, known = revision.Stored(s.Cluster, s.ReadReplicaRollout().Target()); !known {
 		s.target = revision.Of(s.Cluster)
 	}
-	plan := readreplica.Next(r.readReplicaView(s))
+	view := r.readReplicaView(s)
+	plan := readreplica.Next(view)
 	failed := r.labelReadReplicas(ctx, s, plan)
+	for i, d := range plan.Decisions {
+		if d.FlushesFirst() && r.actor(s).Flush(ctx, d.Name) {
+			plan.Decisions[i] = view.WhileFlushing(d)
+		}
+	}
 	if err := r.storeReadReplicas(ctx, s, plan.Statuses()); err != nil {
 		return errors.Join(failed, err)
 	}

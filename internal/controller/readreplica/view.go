@@ -126,6 +126,7 @@ func (r *Reconciler) viewReadReplica(s *scope, name string) readreplica.Replica 
 	}
 	if observed.IsLive(s.Now) && clusterstate.IsReportOf(observed.Snapshot, pod) {
 		out.Report = s.readReplicaReport(name)
+		out.Advancing = clusterstate.IsAdvancing(observed.Snapshot, pod)
 	}
 	return out
 }

@@ -134,6 +134,7 @@ func TestOnlineBufferPoolResizeIsNotAHang(t *testing.T) {
 	writes := w.write()
 	writes.progress(20)
 
+	advanced := w.ever(n.name, func(s *wire.Snapshot) bool { return s.GetAdvancing() })
 	n.applyOnline(nil, 2<<30, settingsApplied)
 	n.expectVariables("innodb_buffer_pool_size max_connections", "704643072|256")
 	writes.progress(20)
@@ -147,6 +148,10 @@ func TestOnlineBufferPoolResizeIsNotAHang(t *testing.T) {
 	writes.progress(20)
 	writes.end()
 	writes.verify(n.name)
+	if !advanced() {
+		t.Error("no resize was reported as progress")
+	}
+	w.await(n.name, "it reports no more progress", func(s *wire.Snapshot) bool { return !s.GetAdvancing() })
 	if hung := hung(); hung || writes.failures() > 0 || n.mysqldPID() != pid {
 		t.Errorf("reported a hang: %v, failed writes: %d, restarted: %v", hung, writes.failures(), n.mysqldPID() != pid)
 	}

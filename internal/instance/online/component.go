@@ -91,13 +91,18 @@ func (a *applier) Run(ctx context.Context, env component.Env) error {
 	}
 }
 
-// report logs a new error, and tells the operator about reverted variables.
+// report logs a new error, and tells the operator about reverted variables and the progress of a resize.
 func (a *applier) report(env component.Env, err error) {
 	text := fmt.Sprint(err)
 	if err != nil && !errors.Is(err, errResizing) && text != a.logged {
 		env.Log.Error(err, "Failed to apply the settings")
 	}
 	a.logged = text
+	var until time.Time
+	if errors.Is(err, errResizing) {
+		until = a.process.poolStepped.Add(poolStepTime)
+	}
+	env.Report(func(r *server.Reports) { r.ResizingUntil = until })
 	if p := a.process; p != nil && len(p.reverted) > 0 {
 		env.Log.Info("Reverted manual changes of variables", "variables", p.reverted)
 		drift := &wire.Drift{RevertedAtMilliseconds: time.Now().UnixMilli(), Variables: p.reverted}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"strconv"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
@@ -18,6 +19,8 @@ const (
 	// poolStep limits one resize operation. InnoDB blocks all access to the pool while it adds or frees chunks. For tens
 	// of gigabytes at once, that would stall commits and acknowledgements for longer than a failover takes to begin.
 	poolStep = giB
+	// poolStepTime is how long one step counts as progress.
+	poolStepTime = time.Minute
 )
 
 // Values of Innodb_buffer_pool_resize_status_code. All others are stages of a resize.
@@ -116,5 +119,6 @@ func (p *process) stepPool(ctx context.Context, state pool, target int64, value 
 	if err := p.set(ctx, keyPool, operand{"?", []any{state.next(target)}}); err != nil {
 		return err
 	}
+	p.poolStepped = time.Now()
 	return fmt.Errorf("%w to %d MiB", errResizing, target/miB)
 }

@@ -38,6 +38,8 @@ type process struct {
 	managed map[string]setting
 	// reverted lists the manual changes that were reverted and are not reported yet.
 	reverted []string
+	// poolStepped is when the latest step of a buffer pool resize began.
+	poolStepped time.Time
 	// beforeFlush holds the values that a flush has replaced, or is nil.
 	beforeFlush map[string]string
 }

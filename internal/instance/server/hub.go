@@ -30,6 +30,8 @@ type Reports struct {
 	MaxCatchUpMilliseconds *int64
 	// CatchingUp is true while a replica comes closer to its source.
 	CatchingUp bool
+	// ResizingUntil is when the latest step of a buffer pool resize stops counting as progress.
+	ResizingUntil time.Time
 	// TemporaryRoom is wire.AskReply.TemporaryRoomBytes.
 	TemporaryRoom int64
 }
@@ -74,7 +76,7 @@ func (h *Hub) Reports() Reports {
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
 	if s.GetServer() != nil {
-		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp
+		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp || time.Now().Before(h.reports.ResizingUntil)
 	}
 	s.Sequence = h.latest.GetSequence()
 	if proto.Equal(s, h.latest) {

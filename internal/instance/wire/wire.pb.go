@@ -1038,7 +1038,7 @@ type Snapshot struct {
 	// Releases before 0.5.0 do not send it.
 	UpgradeFailed bool `protobuf:"varint,51,opt,name=upgrade_failed,json=upgradeFailed,proto3" json:"upgrade_failed,omitempty"`
 	// advancing is true if a starting mysqld or the scan of its logs has recently read or written data, or if a replica has
-	// come closer to its source. Releases before 0.5.0 do not send it.
+	// come closer to its source, or a buffer pool to its new size. Releases before 0.5.0 do not send it.
 	Advancing     bool `protobuf:"varint,55,opt,name=advancing,proto3" json:"advancing,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
