@@ -49,6 +49,10 @@ func availability() map[string][]scenario {
 			{"sessions were interrupted long ago", "20m", series("mysql_instance_memory_interruptions_total{POD0} 4x20"), nil},
 			{"sessions are interrupted", "20m", series("mysql_instance_memory_interruptions_total{POD0} 0x15 4x5"), &firing{labels: onPod}},
 		},
+		"MySQLTemporarySpaceExhausted": {
+			{"sessions were killed long ago", "20m", series("mysql_instance_disk_interruptions_total{POD0} 4x20"), nil},
+			{"sessions are killed", "20m", series("mysql_instance_disk_interruptions_total{POD0} 0x15 4x5"), &firing{labels: onPod}},
+		},
 		"MySQLOperatorMissing": {
 			{"an operator is connected", "15m", series("mysql_instance_watched{POD0} 1x20"), nil},
 			{"no operator is connected", "15m", series("mysql_instance_watched{POD0} 0x20"), &firing{labels: onPod}},

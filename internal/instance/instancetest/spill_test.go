@@ -8,6 +8,10 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/sys/unix"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // createWideRows creates the table wide with 20 MB, in small transactions.
@@ -87,5 +91,46 @@ func TestSpillFailsIfAReplicaHasNoRoom(t *testing.T) {
 	n.mountSmall(n.setup.Paths.Tmp, "32m")
 	w.build(2)
 	w.createWideRows()
+	// A sort file of 60 MB is not replicated, even if its transaction writes.
+	w.must(w.inOneSession("db-0", "SET max_sort_length = 60000, sort_buffer_size = 2000000", "BEGIN",
+		"UPDATE app.wide SET n = 1 WHERE id = 1", "SELECT id FROM app.wide ORDER BY REPEAT(v, 3)", "COMMIT"))
 	w.expectKilled("a replica has no room", append(largeTransaction(1), "DO SLEEP(60)")...)
+}
+
+// expectApplierPause commits 200 MB on the source, for which the instance has no room until its /tmp grows.
+func (w *world) expectApplierPause(name string, source *session, applierError func(*wire.Server) string) {
+	w.t.Helper()
+	n := w.instances[name]
+	n.mountSmall(n.setup.Paths.Tmp, "192m")
+	source.exec("CREATE TABLE large (id INT PRIMARY KEY, v TEXT CHARSET latin1)")
+	source.exec(`INSERT INTO large WITH RECURSIVE c (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM c WHERE n < 200)
+		SELECT a.n * 200 + b.n, REPEAT('a', 5000) FROM c a, c b`)
+	all := set(source.query("SELECT @@GLOBAL.gtid_executed"))
+	stopped := w.await(name, "it reports why the applier has stopped", func(s *wire.Snapshot) bool {
+		return strings.Contains(applierError(s.GetServer()), "would fill /tmp")
+	})
+	if set(stopped.GetGtid().GetExecuted()).Contains(all) {
+		w.t.Fatal("the applier has finished the transaction")
+	}
+	w.must(unix.Mount("tmpfs", n.setup.Paths.Tmp, "tmpfs", unix.MS_REMOUNT, "size=512m"))
+	last := w.await(name, "it has resumed", func(s *wire.Snapshot) bool {
+		return set(s.GetGtid().GetExecuted()).Contains(all) && applierError(s.GetServer()) == ""
+	})
+	if rows := w.admin(name).query("SELECT COUNT(*) FROM app.large"); rows != "40000" || last.GetMysqldExits() > 0 {
+		w.t.Fatalf("got %s rows and %d exits of mysqld, want 40000 and none", rows, last.GetMysqldExits())
+	}
+}
+
+func TestSpillPausesAReadReplica(t *testing.T) {
+	w := newWorld(t, 2)
+	w.build(1)
+	w.clone("db-1")
+	w.catchUp("db-1")
+	w.expectApplierPause("db-1", w.connect("db-0"), (*wire.Server).GetApplierError)
+}
+
+func TestSpillPausesTheFeed(t *testing.T) {
+	w, o := followOutside(t)
+	o.arrives()
+	w.expectApplierPause("db-0", o.session, func(s *wire.Server) string { return s.GetFeed().GetApplierError() })
 }

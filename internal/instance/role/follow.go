@@ -129,6 +129,10 @@ func (p *pass) runFeed(want Primary) error {
 		return p.createFeed(want.Feed)
 	case c.Applier && c.Receiver != mysql.ReceiverOff:
 		m.feedRetry.running(now)
+	case p.NoRoom != "":
+		m.feedRetry.failed(now, p.NoRoom)
+		p.st.Feed.ApplierError = p.NoRoom
+		return stopFeed(p.ctx, p.DB, feedStopSlice) // its relay logs would only be discarded
 	case m.feedRetry.failed(now, c.ApplierError):
 		return p.createFeed(want.Feed)
 	}

@@ -139,12 +139,20 @@ func (p *pass) apply(want Replica) error {
 	case want.Donor:
 		return nil
 	}
-	err := p.keepApplying()
+	err := p.keepApplying(p.whyNotApply(want))
 	if waiting, ok := errors.AsType[WaitingError](err); ok {
 		p.stalled = waiting
 		return nil
 	}
 	return err
+}
+
+// whyNotApply returns why a stopped applier must not be started, or "".
+func (e *Engine) whyNotApply(want Replica) string {
+	if e.CannotApply != "" || want.Acking || want.Source == "" {
+		return e.CannotApply
+	}
+	return e.NoRoom
 }
 
 // applierHealth returns the applier's problem, if any. A replica without a source is in its role even if it cannot
@@ -158,16 +166,16 @@ func (p *pass) applierHealth(want Replica) error {
 
 // keepApplying restarts a stopped applier, with backoff after errors. Some errors are transient, such as a lock timeout
 // or a full disk.
-func (p *pass) keepApplying() error {
+func (p *pass) keepApplying(whyNot string) error {
 	c, a := p.st.Channel, &p.Memory.applier
 	now := time.Now()
 	switch {
 	case c.Applier:
 		a.running(now)
 		return nil
-	case p.CannotApply != "":
-		a.failed(now, p.CannotApply)
-		return waitf("the applier stopped: %s", p.CannotApply)
+	case whyNot != "":
+		a.failed(now, whyNot)
+		return waitf("the applier stopped: %s", whyNot)
 	case c.ApplierError == "":
 		p.Memory.applierStarted = now
 		err := p.do(p.DB.StartApplier)

@@ -71,3 +71,12 @@ func TestLosesReceived(t *testing.T) {
 		})
 	}
 }
+
+func TestLackOfRoomStopsNoMember(t *testing.T) {
+	e := Engine{NoRoom: "full"}
+	for replica, want := range map[Replica]string{{Source: "db-0"}: "full", {Source: "db-0", Acking: true}: "", {}: ""} {
+		if got := e.whyNotApply(replica); got != want {
+			t.Errorf("%+v: got %q, want %q", replica, got, want)
+		}
+	}
+}

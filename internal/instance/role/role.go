@@ -91,6 +91,8 @@ type Engine struct {
 	Log      logr.Logger
 	// CannotApply, if not empty, is reported as the applier's error instead of starting it.
 	CannotApply string
+	// NoRoom is like CannotApply, but only for the feed and for a replica that has a source and does not acknowledge.
+	NoRoom string
 	// Routers are the router pods, whose sessions are drained before the primary closes gracefully.
 	Routers *drain.Routers
 }

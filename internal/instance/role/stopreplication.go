@@ -60,7 +60,7 @@ func (p *pass) applyBacklog() error {
 	if err := p.killLockHolders("this instance is being promoted; take the backup from another one"); err != nil {
 		p.Log.Error(err, "Failed to check for backups that block the applier")
 	}
-	if err := p.keepApplying(); err != nil {
+	if err := p.keepApplying(p.CannotApply); err != nil {
 		return err
 	}
 	return waitf("applying received transactions")

@@ -34,6 +34,8 @@ type Reports struct {
 	ResizingUntil time.Time
 	// TemporaryRoom is wire.AskReply.TemporaryRoomBytes.
 	TemporaryRoom int64
+	// NoRoomToApply is role.Engine.NoRoom.
+	NoRoomToApply string
 }
 
 // NewHub returns a hub with a first snapshot.

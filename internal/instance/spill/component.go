@@ -28,8 +28,6 @@ const (
 	scanInterval, scanSteps = 5 * time.Second, 32
 	// queryTimeout is long because a blocked statement keeps its session after the client has left.
 	queryTimeout = 10 * time.Minute
-	// purgeThreshold is the free share of the data volume, in percent, below which binlogs are purged early.
-	purgeThreshold = 10
 )
 
 // New returns the component. db returns its pool, or nil while there is none.
@@ -48,6 +46,8 @@ type guard struct {
 	env      component.Env
 	owners   owners
 	last     scan
+	before   sample
+	pause    pause
 	tasks    sync.WaitGroup
 	replicas poll.Async[int64]
 }
@@ -86,7 +86,8 @@ func (g *guard) pass(ctx context.Context) error {
 	snapshot, _ := g.env.Latest()
 	db := g.db()
 	if db == nil || snapshot.GetState() != wire.State_STATE_RUNNING {
-		g.owners, g.last = owners{}, scan{}
+		g.owners, g.last, g.before = owners{}, scan{}, sample{}
+		g.setPause(pause{})
 		return nil
 	}
 	tmp, errTmp := tmpSpace(g.paths)
@@ -94,22 +95,29 @@ func (g *guard) pass(ctx context.Context) error {
 	if err := errors.Join(errTmp, errData); err != nil || tmp.Size == 0 || data.Size == 0 || g.last.isCurrent(tmp.Free, data.Free) {
 		return err
 	}
-	sizes, total, err := temporaryFiles(g.paths)
+	return g.check(ctx, db, snapshot, tmp, data)
+}
+
+func (g *guard) check(ctx context.Context, db *sql.DB, snapshot *wire.Snapshot, tmp, data volume.Space) error {
+	files, err := temporaryFiles(g.paths)
 	if err != nil {
 		return err
 	}
 	l := limits{
-		files:  quotaOf(tmp, total, evictionThresholds(g.paths.Tmp)...),
-		tables: quotaOf(data, temporaryTables(g.paths), purgeThreshold),
+		files:  filesQuota(tmp, files.total, isOnNode(g.paths.Tmp)),
+		tables: tablesQuota(data, temporaryTables(g.paths)),
 		binlog: binlogRoom(data, snapshot), replica: g.replicaRoom(ctx, snapshot),
 	}
 	g.env.Report(func(r *server.Reports) { r.TemporaryRoom = max(1, l.files.room) })
 	g.last = scan{time.Now(), tmp.Free, data.Free, max(miB, min(l.files.room, l.tables.room, l.binlog, l.replica)/scanSteps)}
-	if total < notable && l.tables.used <= l.tables.room {
-		g.owners.files = nil
+	if g.pause.isOver(time.Now(), l.files) {
+		g.setPause(pause{})
+	}
+	if files.total < notable && l.tables.used <= l.tables.room {
+		g.owners.files, g.before = nil, sample{}
 		return nil
 	}
-	return g.enforce(ctx, db, sizes, l)
+	return g.enforce(ctx, db, files, l)
 }
 
 // binlogRoom returns limits.binlog. A replica, whose volume is as full, stores a transaction in its relay log too.
@@ -117,11 +125,11 @@ func binlogRoom(data volume.Space, s *wire.Snapshot) int64 {
 	if len(s.GetMarker().GetMembers()) > 1 {
 		data.Free /= 2
 	}
-	return quotaOf(data, 0).room
+	return quotaOf(data.Free, 0).room
 }
 
-// replicaRoom returns limits.replica. An applier cannot be refused, so the primary must not commit what it has no room
-// for.
+// replicaRoom returns limits.replica. An in-sync applier is never stopped, so the primary must not commit what it has
+// no room for.
 func (g *guard) replicaRoom(ctx context.Context, s *wire.Snapshot) int64 {
 	room := g.replicas.Poll(&g.tasks, func() int64 {
 		least := int64(math.MaxInt64)
@@ -142,18 +150,27 @@ func (g *guard) replicaRoom(ctx context.Context, s *wire.Snapshot) int64 {
 }
 
 // enforce kills connections, because a binlog cache and a temporary tablespace outlast the statement.
-func (g *guard) enforce(ctx context.Context, db *sql.DB, sizes map[uint64]int64, l limits) error {
+func (g *guard) enforce(ctx context.Context, db *sql.DB, files listing, l limits) error {
 	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	sessions, err := readSessions(ctx, db)
 	if err != nil {
 		return err
 	}
-	g.owners.assign(sizes, sessions)
+	var caches map[uint64]bool
 	if l.tables.used > l.tables.room || l.files.used > min(l.binlog, l.replica) {
-		err = addInnoDB(ctx, db, sessions)
+		caches, err = files.binlogCaches(ctx, db)
+		err = errors.Join(err, addInnoDB(ctx, db, sessions))
 	}
-	chosen := victims(sessions, l)
+	g.owners.assign(files.sizes, caches, sessions)
+	now := sample{l, sessions}
+	chosen := victims(now, g.before)
+	g.before = now
+	snapshot, _ := g.env.Latest()
+	if id, held := overflowingApplier(now); id != 0 && mayPause(snapshot) {
+		g.setPause(pause{time.Now(), held}) // first, or the applier would be restarted
+		chosen = map[int64]string{id: causeApplier}
+	}
 	for _, s := range sessions {
 		if chosen[s.id] == "" {
 			continue
@@ -165,4 +182,11 @@ func (g *guard) enforce(ctx context.Context, db *sql.DB, sizes map[uint64]int64,
 		}
 	}
 	return err
+}
+
+func (g *guard) setPause(p pause) {
+	if p != g.pause {
+		g.pause = p
+		g.env.Report(func(r *server.Reports) { r.NoRoomToApply = p.why() })
+	}
 }

@@ -15,8 +15,10 @@ const (
 	miB = int64(1) << 20
 	// notable is the amount of temporary data below which a session is killed only if the disk is about to be full.
 	notable = 2 * miB
-	// leastRoom lets ordinary statements run on a disk that is just above a threshold.
-	leastRoom = 64 * miB
+	// evictionPercent is the highest of the kubelet's usual thresholds, and evictionStep the distance between them.
+	evictionPercent, evictionStep = 15, 5
+	// Binlogs are purged early if the data volume has less than both purgePercent and purgeBytes free.
+	purgePercent, purgeBytes = 10, 10240 * miB
 	// maxMargin is more than mysqld writes between two checks.
 	maxMargin = 4096 * miB
 )
@@ -29,20 +31,27 @@ const (
 	causeBinlog  = "its transaction would not fit on the data volume; split it, or increase spec.storage.size"
 )
 
-// quota is the use of one disk by temporary data. Above room the largest sessions are killed, and above limit the small
-// ones too: a killed session keeps its files until it has rolled back.
+// quota is the use of one disk by temporary data. Above room the largest sessions are killed. They keep their files
+// until they have rolled back, so above limit those that keep growing are killed too.
 type quota struct{ used, room, limit int64 }
 
-// quotaOf returns a quota that keeps the free space above the highest threshold, in percent, that it would exceed
-// without the temporary data. One that the disk has passed anyway is evidently not enforced.
-func quotaOf(space volume.Space, used int64, thresholds ...int64) quota {
+// filesQuota keeps a node's disk above the eviction thresholds. Which of them the kubelet enforces is unknown, so one
+// step is always usable. Otherwise a disk just above a threshold would have less room than one just below it.
+func filesQuota(space volume.Space, used int64, onNode bool) quota {
 	free := space.Free + used
-	usable := free
-	for _, percent := range thresholds {
-		if above := free - space.Size/100*percent; above > 0 {
-			usable = min(usable, max(above, leastRoom))
-		}
+	if !onNode {
+		return quotaOf(free, used)
 	}
+	return quotaOf(max(free-space.Size/100*evictionPercent, min(free, space.Size/100*evictionStep)), used)
+}
+
+// tablesQuota keeps temporary tables from causing an early purge, unless that takes most of the free space.
+func tablesQuota(space volume.Space, used int64) quota {
+	free := space.Free + used
+	return quotaOf(free-min(space.Size/100*purgePercent, purgeBytes, free/2), used)
+}
+
+func quotaOf(usable, used int64) quota {
 	margin := min(usable/4, maxMargin)
 	return quota{used: used, room: usable - margin, limit: usable - margin/2}
 }
@@ -51,12 +60,12 @@ func quotaOf(space volume.Space, used int64, thresholds ...int64) quota {
 type session struct {
 	work
 	user, command, state string
-	// foreground is true for a connection or a scheduled event, and false for an applier.
-	foreground bool
+	// foreground is true for a connection or a scheduled event, and applier for a thread that applies transactions.
+	foreground, applier bool
 	// operations counts its reads and writes of temporary files.
 	operations int64
-	// files, largestFile and tables are the bytes that it holds.
-	files, largestFile, tables int64
+	// files and tables are the bytes that it holds. binlogCache is a part of files.
+	files, binlogCache, tables int64
 	// writes is true if its transaction is known to have changed rows.
 	writes bool
 }
@@ -66,11 +75,17 @@ type work struct{ id, transaction int64 }
 
 func (s session) isAltering() bool { return s.state == "altering table" }
 
-// mayBeKilled spares a commit, which would become visible without its acknowledgement.
-func (s session) mayBeKilled() bool {
-	committing := strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync")
-	return s.foreground && !committing && s.command != "Killed" && s.user != naming.AccountManager
+// isEnding spares a commit, which would become visible without its acknowledgement.
+func (s session) isEnding() bool {
+	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync") || s.command == "Killed"
 }
+
+func (s session) mayBeKilled() bool {
+	return s.foreground && !s.isEnding() && s.user != naming.AccountManager
+}
+
+func filesOf(s session) int64  { return s.files }
+func tablesOf(s session) int64 { return s.tables }
 
 // limits is the room for temporary data.
 type limits struct {
@@ -79,40 +94,69 @@ type limits struct {
 	binlog, replica int64
 }
 
+// sample is what one pass has measured.
+type sample struct {
+	limits
+	sessions []session
+}
+
 // victims returns the connections to kill, each with its cause.
-func victims(sessions []session, l limits) map[int64]string {
+func victims(now, before sample) map[int64]string {
 	chosen := map[int64]string{}
-	for _, s := range sessions {
-		if cause := l.whyTooLarge(s); cause != "" && s.mayBeKilled() {
+	for _, s := range now.sessions {
+		if cause := now.whyTooLarge(s); cause != "" && s.mayBeKilled() {
 			chosen[s.id] = cause
 		}
 	}
-	for _, id := range l.files.largest(sessions, func(s session) int64 { return s.files }) {
-		chosen[id] = causeFiles
+	choose := func(cause string, q, previous quota, size func(session) int64) {
+		ids := q.largest(now.sessions, size)
+		if len(ids) == 0 && q.used > q.limit && previous.used > previous.room {
+			ids = growing(now.sessions, before.sessions, size, q.used-previous.used)
+		}
+		for _, id := range ids {
+			chosen[id] = cause
+		}
 	}
-	for _, id := range l.tables.largest(sessions, func(s session) int64 { return s.tables }) {
-		chosen[id] = causeTables
-	}
+	choose(causeFiles, now.files, before.files, filesOf)
+	choose(causeTables, now.tables, before.tables, tablesOf)
 	return chosen
 }
 
-// whyTooLarge returns why a change must not be committed, or "". The binlog cache of a transaction is one file.
+// whyTooLarge returns why a change must not be committed, or "".
 func (l limits) whyTooLarge(s session) string {
 	switch {
 	case s.files < notable:
-	case s.isAltering() && s.files > l.replica, s.writes && s.largestFile > l.replica:
+	case s.isAltering() && s.files > l.replica, s.writes && s.binlogCache > l.replica:
 		return causeReplica
-	case !s.isAltering() && s.writes && s.largestFile > l.binlog:
+	case !s.isAltering() && s.writes && s.binlogCache > l.binlog:
 		return causeBinlog
 	}
 	return ""
 }
 
-// largest returns the connections that must release their data for the rest to fit.
-func (q quota) largest(sessions []session, size func(session) int64) (ids []int64) {
-	excess := q.used - q.room
+// largest returns the connections that must release their data for the rest to fit. Data without an owner does not
+// count, because it is usually that of a session which has just ended.
+func (q quota) largest(sessions []session, size func(session) int64) []int64 {
+	var owned int64
+	for _, s := range sessions {
+		owned += size(s)
+	}
+	return covering(sessions, size, min(q.used, owned)-q.room, notable)
+}
+
+// growing returns the connections that account for the growth since the previous pass.
+func growing(sessions, before []session, size func(session) int64, growth int64) []int64 {
+	held := map[int64]int64{}
+	for _, s := range before {
+		held[s.id] = size(s)
+	}
+	return covering(sessions, func(s session) int64 { return size(s) - held[s.id] }, growth, notable/8)
+}
+
+// covering returns the fewest connections, none smaller than least, whose sizes add up to excess.
+func covering(sessions []session, size func(session) int64, excess, least int64) (ids []int64) {
 	for _, s := range slices.SortedFunc(slices.Values(sessions), func(a, b session) int { return cmp.Compare(size(b), size(a)) }) {
-		if q.used <= q.limit && (excess <= 0 || size(s) < notable) || size(s) < notable/8 {
+		if excess <= 0 || size(s) < least {
 			break
 		}
 		if s.mayBeKilled() {

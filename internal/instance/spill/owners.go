@@ -21,13 +21,16 @@ type file struct {
 type claim struct{ growth, operations int64 }
 
 // assign takes a sample of the files' sizes, and adds them to their sessions.
-func (o *owners) assign(sizes map[uint64]int64, sessions []session) {
+func (o *owners) assign(sizes map[uint64]int64, binlogCaches map[uint64]bool, sessions []session) {
 	next := owners{files: map[uint64]file{}, operations: map[int64]int64{}}
 	for inode, size := range sizes {
 		f := o.files[inode].resized(size, sessions, o.operations)
 		next.files[inode] = f
 		if s := f.owner(sessions); s != nil {
-			s.files, s.largestFile = s.files+size, max(s.largestFile, size)
+			s.files += size
+			if binlogCaches[inode] {
+				s.binlogCache = max(s.binlogCache, size)
+			}
 		}
 	}
 	for _, s := range sessions {

@@ -28,28 +28,33 @@ func tmpSpace(p layout.Paths) (volume.Space, error) {
 	return space, err
 }
 
-// evictionThresholds returns the kubelet's usual thresholds if dir is on the node's disk, as the emptyDir with this
-// program is.
-func evictionThresholds(dir string) []int64 {
+// isOnNode reports whether dir is on the node's disk, as the emptyDir with this program is.
+func isOnNode(dir string) bool {
 	var tmp, node unix.Stat_t
-	if unix.Stat(dir, &tmp) == nil && unix.Stat("/proc/self/exe", &node) == nil && tmp.Dev != node.Dev {
-		return nil
-	}
-	return []int64{15, 10, 5}
+	return unix.Stat(dir, &tmp) != nil || unix.Stat("/proc/self/exe", &node) != nil || tmp.Dev == node.Dev
 }
 
-// temporaryFiles returns the sizes of mysqld's temporary files by inode. They are unlinked, so only /proc shows them.
-func temporaryFiles(p layout.Paths) (sizes map[uint64]int64, total int64, err error) {
+// listing describes mysqld's temporary files.
+type listing struct {
+	sizes map[uint64]int64 // by inode
+	// inodes has each file under the names that the Performance Schema could give it as a binlog cache: MLfd=<descriptor>
+	// if it was opened with O_TMPFILE, and otherwise its former name.
+	inodes map[string]uint64
+	total  int64
+}
+
+// temporaryFiles lists mysqld's temporary files. They are unlinked, so only /proc shows them.
+func temporaryFiles(p layout.Paths) (listing, error) {
 	pid, err := os.ReadFile(p.PIDFile())
 	if err != nil {
-		return nil, 0, fmt.Errorf("find mysqld: %w", err)
+		return listing{}, fmt.Errorf("find mysqld: %w", err)
 	}
 	dir := filepath.Join("/proc", strings.TrimSpace(string(pid)), "fd")
 	entries, err := os.ReadDir(dir)
 	if err != nil {
-		return nil, 0, fmt.Errorf("list the files of mysqld: %w", err)
+		return listing{}, fmt.Errorf("list the files of mysqld: %w", err)
 	}
-	sizes = map[uint64]int64{}
+	l := listing{sizes: map[uint64]int64{}, inodes: map[string]uint64{}}
 	for _, entry := range entries {
 		path := filepath.Join(dir, entry.Name())
 		target, _ := os.Readlink(path) // it may have been closed
@@ -57,10 +62,28 @@ func temporaryFiles(p layout.Paths) (sizes map[uint64]int64, total int64, err er
 		if strings.HasPrefix(target, p.Tmp+"/") && unix.Stat(path, &st) == nil && st.Nlink == 0 && st.Size > 0 {
 			const block = 512
 			size := min(st.Size, st.Blocks*block)
-			total, sizes[st.Ino] = total+size-sizes[st.Ino], size
+			l.total, l.sizes[st.Ino] = l.total+size-l.sizes[st.Ino], size
+			l.inodes["MLfd="+entry.Name()] = st.Ino
+			l.inodes[strings.TrimSuffix(filepath.Base(target), " (deleted)")] = st.Ino
 		}
 	}
-	return sizes, total, nil
+	return l, nil
+}
+
+// binlogCaches returns the inodes of the binlog caches. /proc does not tell them from sort files.
+func (l listing) binlogCaches(ctx context.Context, db *sql.DB) (map[uint64]bool, error) {
+	var name string
+	caches := map[uint64]bool{}
+	err := resultset.Each(ctx, db, `SELECT FILE_NAME FROM performance_schema.file_instances
+		WHERE EVENT_NAME = 'wait/io/file/sql/io_cache' AND OPEN_COUNT > 0`, []any{&name}, func() {
+		if base := filepath.Base(name); strings.HasPrefix(base, "ML") {
+			caches[l.inodes[base]] = true
+		}
+	})
+	if err != nil {
+		return nil, fmt.Errorf("list binlog caches: %w", err)
+	}
+	return caches, nil
 }
 
 // temporaryTables returns the size of the session temporary tablespaces that have grown.
@@ -83,11 +106,13 @@ func readSessions(ctx context.Context, db *sql.DB) (all []session, err error) {
 	var s session
 	err = resultset.Each(ctx, db, `SELECT PROCESSLIST_ID, COALESCE(PROCESSLIST_USER, ''), COALESCE(PROCESSLIST_COMMAND, ''),
 		COALESCE(PROCESSLIST_STATE, ''), NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker'),
+		NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql'),
 		COALESCE((SELECT MAX(EVENT_ID) FROM performance_schema.events_transactions_current x
 			WHERE x.THREAD_ID = t.THREAD_ID AND x.STATE = 'ACTIVE'), 0), `+
 		operationsOf("sql/io_cache")+` + `+operationsOf("sql/hash_join")+` + `+operationsOf("innodb/innodb_temp_file")+`
 		FROM performance_schema.threads t WHERE PROCESSLIST_ID > 0`,
-		[]any{&s.id, &s.user, &s.command, &s.state, &s.foreground, &s.transaction, &s.operations}, func() { all = append(all, s) })
+		[]any{&s.id, &s.user, &s.command, &s.state, &s.foreground, &s.applier, &s.transaction, &s.operations},
+		func() { all = append(all, s) })
 	if err != nil {
 		return nil, fmt.Errorf("list sessions: %w", err)
 	}

@@ -66,6 +66,12 @@ func (c Cluster) availabilityAlerts() []Alert {
 			Summary:     "Sessions on " + pod + " were interrupted, because it was nearly out of memory.",
 			Description: "The log of the instance names their users. Raise the memory limit, or run fewer large statements at once.",
 		},
+		{
+			Name: "MySQLTemporarySpaceExhausted", For: "0m", Severity: severityWarning,
+			Expr:        c.ofInstances("increase(mysql_instance_disk_interruptions_total{SCOPE}[15m]) > 0"),
+			Summary:     "Sessions on " + pod + " were killed, because their temporary data was about to fill a disk.",
+			Description: "The log of the instance names their users and the disk. Split large statements, or add space.",
+		},
 	}
 }
 
