@@ -9,6 +9,14 @@ GH ?= gh
 
 ##@ Release
 
+RELEASE_CHECKS = $(E2E_GROUPS) test-olm soak soak-lifecycle
+# RELEASE_RESULTS keeps the results of release-check. Delete it to start again.
+RELEASE_RESULTS ?= $(KEELSON_CACHE)/release-check/$(VERSION)
+
+.PHONY: release-check
+release-check: ## Run every end-to-end group, test-olm and both soak tests, except those that have passed (AGAIN="e2e-backup …").
+	DEVCLUSTER_NAME=release AGAIN='$(AGAIN)' SHARE='$(SHARE)' hack/release-check '$(RELEASE_RESULTS)' $(RELEASE_CHECKS)
+
 .PHONY: release-artifacts
 release-artifacts: images-operator ## Build the release files in dist/release: manifests, chart, plugin, image digests and checksums.
 	@rm -rf $(RELEASE_DIR) && mkdir -p $(RELEASE_DIR)

@@ -49,9 +49,9 @@ test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main modu
 	@$(MAKE) --no-print-directory fuzz FUZZED=./internal/mysql/gtid FUZZTIME=1x # exercises the target that the nightly workflow runs
 
 .PHONY: debian-packages
-debian-packages: ## Install the Debian packages that the tests need (root).
+debian-packages: ## Install the Debian packages that the tests need, and those in ALSO (root).
 	apt-get update
-	sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends
+	sed 's/#.*//' hack/debian-packages.txt | xargs apt-get install -y --no-install-recommends $(ALSO)
 
 .PHONY: test-race
 test-race: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the race detector on the packages that test-unit runs without it.

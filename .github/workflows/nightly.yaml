@@ -73,16 +73,21 @@ jobs:
       - run: make test-stores
         shell: micromamba-shell {0}
 
-  olm:
-    name: make test-olm
+  release:
+    name: make release-check
+    strategy:
+      fail-fast: false
+      matrix:
+        share: [1/6, 2/6, 3/6, 4/6, 5/6, 6/6] # a job may run for six hours
     runs-on: ubuntu-24.04
     container:
       image: docker.io/library/golang:1.26.8-bookworm
       options: --privileged
-    timeout-minutes: 120
+    timeout-minutes: 360
     permissions:
       contents: read
     env:
+      SHARE: ${{ matrix.share }}
       # The checkout is owned by a different user than the container's.
       GIT_CONFIG_COUNT: "1"
       GIT_CONFIG_KEY_0: safe.directory
@@ -92,29 +97,6 @@ jobs:
         with:
           persist-credentials: false
           fetch-depth: 0 # earlier releases are built from their commits
-      - run: make debian-packages
-      - run: make test-olm
-
-  upgrade:
-    name: make e2e-upgrade
-    runs-on: ubuntu-24.04
-    container:
-      image: docker.io/library/golang:1.26.8-bookworm
-      options: --privileged
-    timeout-minutes: 120
-    permissions:
-      contents: read
-    env:
-      # The checkout is owned by a different user than the container's.
-      GIT_CONFIG_COUNT: "1"
-      GIT_CONFIG_KEY_0: safe.directory
-      GIT_CONFIG_VALUE_0: "*"
-    steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with:
-          persist-credentials: false
-          fetch-depth: 0 # the previous release is built from its commit
       - uses: mamba-org/setup-micromamba@add3a49764cedee8ee24e82dfde87f5bc2914462 # v2.0.7
-      - run: make debian-packages
-      - run: make e2e-upgrade
-      - run: make e2e-rollback
+      - run: make debian-packages ALSO=sysbench
+      - run: make release-check
