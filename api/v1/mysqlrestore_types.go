@@ -290,7 +290,11 @@ type RestorePoint struct {
 
 // RestoreTiming is the measured work of a restore or a drill.
 type RestoreTiming struct {
-	// backupBytes is the stored size of the full backup.
+	// method of the full backup.
+	// +optional
+	Method BackupMethod `json:"method,omitempty"`
+
+	// backupBytes is the stored size of that backup.
 	// +optional
 	BackupBytes int64 `json:"backupBytes,omitempty"`
 

@@ -27,13 +27,14 @@ func restoreTime(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster, backups
 	if recoverableRange(c) == "" {
 		return ""
 	}
-	last := lastMeasured(c, others)
+	full := backups.RestoreBase(c)
+	last := lastMeasured(c, others, full)
 	if last.BackupMilliseconds == 0 {
 		return "unknown until a drill has run (spec.backup.verifySchedule)"
 	}
 	transactions := c.Status.Backup.TransactionsSinceFullBackup
 	replay, known := last.replayTime(transactions)
-	total := duration.HumanDuration(max(time.Second, last.backupTime(backups)+replay))
+	total := duration.HumanDuration(max(time.Second, last.backupTime(full)+replay))
 	source := "the " + last.kind + " at " + timestamp(&metav1.Time{Time: last.at})
 	if !known {
 		return fmt.Sprintf("about %s plus the replay of %d transactions; %s replayed too few to tell", total, transactions, source)
@@ -42,9 +43,10 @@ func restoreTime(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster, backups
 }
 
 // lastMeasured chooses among the cluster's drill, its own restore, and the restores from it into other clusters.
-func lastMeasured(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster) (last measuredRestore) {
+// It must have used the method of the full backup, which is nil if its MySQLBackup was deleted.
+func lastMeasured(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster, full *mysqlv1.MySQLBackup) (last measuredRestore) {
 	consider := func(m measuredRestore) {
-		if m.BackupMilliseconds > 0 && m.at.After(last.at) {
+		if m.BackupMilliseconds > 0 && m.at.After(last.at) && (full == nil || m.Method == spec.Method(full, c)) {
 			last = m
 		}
 	}
@@ -58,12 +60,9 @@ func lastMeasured(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster) (last 
 }
 
 // backupTime scales the measured time to the size of the newest full backup. A VolumeSnapshot has no size to compare.
-func (m measuredRestore) backupTime(backups spec.Backups) time.Duration {
+func (m measuredRestore) backupTime(full *mysqlv1.MySQLBackup) time.Duration {
 	// startBytes stands for the start of the server, which takes as long at any size.
 	const startBytes = 256 << 20
-	full := backups.InPhase(mysqlv1.OperationCompleted).Where(func(b *mysqlv1.MySQLBackup) bool {
-		return b.Spec.BackupType != mysqlv1.BackupIncremental && !spec.Expired(b)
-	}).LastFinished()
 	bytes := m.BackupBytes
 	if full != nil && full.Status.VolumeSnapshot == "" {
 		if size, err := resource.ParseQuantity(full.Status.Size); err == nil {

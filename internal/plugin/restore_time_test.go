@@ -15,14 +15,14 @@ import (
 
 func TestRestoreTimeScalesTheLastMeasurement(t *testing.T) {
 	at := metav1.NewTime(time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC))
-	busy := mysqlv1.RestoreTiming{BackupBytes: 768 << 20, BackupMilliseconds: 60_000, Transactions: 1000, ReplayMilliseconds: 60_000}
-	idle := mysqlv1.RestoreTiming{BackupBytes: 768 << 20, BackupMilliseconds: 60_000, Transactions: 3, ReplayMilliseconds: 400}
+	busy := mysqlv1.RestoreTiming{Method: mysqlv1.BackupPhysical, BackupBytes: 768 << 20, BackupMilliseconds: 60_000, Transactions: 1000, ReplayMilliseconds: 60_000}
+	idle := mysqlv1.RestoreTiming{Method: mysqlv1.BackupPhysical, BackupBytes: 768 << 20, BackupMilliseconds: 60_000, Transactions: 3, ReplayMilliseconds: 400}
 	backups := spec.Backups{{Status: mysqlv1.MySQLBackupStatus{Phase: mysqlv1.OperationCompleted, Size: "1792Mi"}}}
 	for want, test := range map[string]struct {
 		drill      mysqlv1.RestoreTiming
 		copiedFrom string
 	}{
-		"unknown until a drill":                         {copiedFrom: "another"},
+		"unknown until a drill":                         {drill: mysqlv1.RestoreTiming{Method: mysqlv1.BackupLogical, BackupMilliseconds: 1}, copiedFrom: "another"},
 		"about 7m, at the speed of the drill":           {drill: busy},
 		"about 7m, at the speed of the restore":         {drill: idle, copiedFrom: "own"},
 		"about 2m plus the replay of 5000 transactions": {drill: idle},

@@ -97,6 +97,7 @@ type RestoreResult struct {
 
 // RestoreTiming is how long it took to restore a full backup of a stored size, and to replay transactions on it.
 type RestoreTiming struct {
+	Method       plan.Method   `json:"method"`
 	BackupBytes  int64         `json:"backupBytes"`
 	Backup       time.Duration `json:"backup"`
 	Transactions int64         `json:"transactions"`

@@ -25,7 +25,7 @@ func (w *restoration) build(ctx context.Context) (*tempserver.Server, error) {
 		return nil, blameIfPermanent(base, err)
 	}
 	r, stages := &replayer{restoration: w, needed: w.plan.Set.Subtract(restored)}, w.plan.Stages(variables)
-	w.timing = task.RestoreTiming{BackupBytes: base.Size(), Transactions: r.needed.Count()}
+	w.timing = task.RestoreTiming{Method: base.Method, BackupBytes: base.Size(), Transactions: r.needed.Count()}
 	defer func() { w.timing.Backup = time.Since(began) - w.timing.Replay }()
 	w.begin(task.StageReplaying, w.plan.ReplayBytes())
 	for _, stage := range stages[:len(stages)-1] {

@@ -78,7 +78,8 @@ func (w *restoration) warn(warning string) {
 	w.warnings = append(w.warnings, warning)
 }
 
-var fullVolume = regexp.MustCompile(`(?i)no space left on device|the table '.*' is full|disk (is )?full|no more space left`)
+var fullVolume = regexp.MustCompile(`(?i)no space left on device|the table '.*' is full|disk (is )?full|no more space left|` +
+	`temporary file write failure|got error (28|168)\b`)
 
 // volumeIsFull compares the text of the error, because mysqld reports it that way.
 func volumeIsFull(err error) bool {

@@ -145,6 +145,26 @@ func (list Backups) LastFinished() *mysqlv1.MySQLBackup {
 	return slices.MaxFunc(finished, byCompletion)
 }
 
+// Method returns the method of a completed full backup of a cluster.
+func Method(backup *mysqlv1.MySQLBackup, cluster *mysqlv1.MySQLCluster) mysqlv1.BackupMethod {
+	switch settings, _ := ForCluster(cluster); {
+	case backup.Status.VolumeSnapshot != "":
+		return mysqlv1.BackupVolumeSnapshot
+	case cmp.Or(backup.Spec.Method, settings.Method) == mysqlv1.BackupLogical:
+		return mysqlv1.BackupLogical
+	}
+	return mysqlv1.BackupPhysical
+}
+
+// RestoreBase returns the backup that a restore of the latest point starts from, or nil. A dump is the last choice.
+func (list Backups) RestoreBase(cluster *mysqlv1.MySQLCluster) *mysqlv1.MySQLBackup {
+	full := list.InPhase(mysqlv1.OperationCompleted).Where(func(b *mysqlv1.MySQLBackup) bool {
+		return b.Spec.BackupType != mysqlv1.BackupIncremental && !Expired(b)
+	})
+	exact := full.Where(func(b *mysqlv1.MySQLBackup) bool { return Method(b, cluster) != mysqlv1.BackupLogical })
+	return cmp.Or(exact.LastFinished(), full.LastFinished())
+}
+
 // ExcessFailed returns the failed backups except for the newest ones.
 func (list Backups) ExcessFailed(keep int) Backups {
 	failed := list.InPhase(mysqlv1.OperationFailed)

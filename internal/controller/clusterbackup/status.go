@@ -82,7 +82,7 @@ func (s *state) updateStatus(rangeWritten time.Time) bool {
 
 // countTransactions keeps the stored number if the archiver has not reported, or a set in a status is truncated.
 func (s *state) countTransactions() {
-	full, last, archive := s.lastFull(), s.stored().LastFinished(), s.archiver.Status.Archive
+	full, last, archive := s.stored().RestoreBase(s.cluster), s.stored().LastFinished(), s.archiver.Status.Archive
 	if full == nil || last == nil || s.archives() && archive == nil {
 		return
 	}
@@ -152,7 +152,7 @@ func (s *state) configuration() *mysqlv1ac.MySQLClusterStatusApplyConfiguration 
 	}
 	if t := s.status.DrillTiming; t != (mysqlv1.RestoreTiming{}) {
 		status.Backup.WithDrillTiming(mysqlv1ac.RestoreTiming().WithBackupBytes(t.BackupBytes).WithBackupMilliseconds(t.BackupMilliseconds).
-			WithTransactions(t.Transactions).WithReplayMilliseconds(t.ReplayMilliseconds))
+			WithMethod(t.Method).WithTransactions(t.Transactions).WithReplayMilliseconds(t.ReplayMilliseconds))
 	}
 	return status
 }

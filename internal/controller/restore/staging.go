@@ -5,13 +5,17 @@ package restore
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
@@ -59,10 +63,33 @@ func (t transition) whyUnstage() string {
 		return ""
 	case t.Job.Unplaced != "":
 		return "the Job cannot run on the node of the first instance: " + t.Job.Unplaced
-	case r.Step == mysqlv1.RestoreLoading && r.Source != "" && t.Now.Sub(r.StepTime.Time) > handoverTimeout && !isLoading(t.status):
+	case r.Step == mysqlv1.RestoreLoading && r.Source != "" && t.Now.Sub(r.StepTime.Time) > handoverTimeout && t.handoverFails():
 		return fmt.Sprintf("the first instance has not started on the restored data within %s", handoverTimeout)
 	}
 	return t.Job.Status.NeedsTemporaryVolume
+}
+
+// handoverFails reports whether the first instance stays empty although it was ordered to take the data, or has left
+// the node on which the Job holds its volume.
+func (t transition) handoverFails() bool {
+	return !t.awaitsOrder() && slices.ContainsFunc(t.status.Instances, func(i mysqlv1.InstanceStatus) bool {
+		failed := i.State == string(planner.StateEmpty) && i.Why != ""
+		return naming.PVC(i.Name) == t.restore.PVC && (failed || i.Node != t.Job.Node)
+	})
+}
+
+// awaitsOrder reports whether the planner waits for another instance, or has not seen the verified data yet.
+func (t transition) awaitsOrder() bool {
+	c := meta.FindStatusCondition(t.status.Conditions, string(mysqlv1.ConditionAvailable))
+	return c == nil || c.Reason == string(planner.ReasonBootstrapWaiting) || c.Reason == string(mysqlv1.ReasonRestoring)
+}
+
+// restartHandover counts handoverTimeout from when the first instance could have taken the data.
+func (t transition) restartHandover() {
+	r := t.restore
+	if r.Name == "" && t.verified() && (r.Source == "" || r.PVC != "" && t.awaitsOrder() && t.Now.Sub(r.StepTime.Time) > time.Minute) {
+		t.enter(mysqlv1.RestoreLoading, loadingMessage)
+	}
 }
 
 func (t transition) unstage() {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -41,18 +42,29 @@ func TestRecoveryLeavesTheInstanceVolumeOnlyIfItIsUnsuitable(t *testing.T) {
 	}
 }
 
-func TestStagedDataWaitsOnlyForAnInstanceThatIsStarting(t *testing.T) {
+func TestStagedDataIsDiscardedOnlyIfTheInstanceCannotTakeIt(t *testing.T) {
 	f := serving()
 	status := Advance(Advance(stagedRecovery(), f), Facts{Now: began, Job: taskpod.Failed("evicted")})
 	f.Now = began.Add(time.Hour)
-	if status = Advance(Advance(status, f), f); status.Restore.PVC == "" {
+	if status = Advance(Advance(status, f), f); !status.Restore.StepTime.Time.Equal(f.Now) {
 		t.Fatalf("the time of the second Job counts as waiting: %+v", status.Restore)
 	}
 	f.Now = f.Now.Add(time.Hour)
-	for state, staged := range map[string]bool{"Initializing": true, "Empty": false, "": false} {
-		status.Instances = []mysqlv1.InstanceStatus{{Name: "db-0", State: state}}
-		if got := Advance(status, f).Restore; (got.PVC != "") != staged || (got.Source != "") != staged {
-			t.Errorf("with the state %q: %+v", state, got)
+	for name, test := range map[string]struct {
+		state, why, node, reason string
+		staged                   bool
+	}{
+		"it is starting":              {state: "Initializing", staged: true},
+		"it is unreachable":           {why: "no report", staged: true},
+		"another instance is missing": {state: "Empty", why: "not ready", reason: "WaitingForInstances", staged: true},
+		"the operator was down":       {state: "Empty", why: "not ready", reason: "Restoring", staged: true},
+		"it has failed":               {state: "Empty", why: "permission denied"},
+		"it has moved":                {node: "another"},
+	} {
+		status.Instances = []mysqlv1.InstanceStatus{{Name: "db-0", State: test.state, Why: test.why, Node: test.node}}
+		status.Conditions = []metav1.Condition{{Type: string(mysqlv1.ConditionAvailable), Reason: test.reason}}
+		if got := Advance(status, f).Restore; (got.PVC != "") != test.staged || (got.Source != "") != test.staged {
+			t.Errorf("%s: %+v", name, got)
 		}
 	}
 }

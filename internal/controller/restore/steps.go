@@ -323,9 +323,7 @@ const (
 
 // load follows a Job that is replaced while the first instance needs it.
 func (t transition) load() {
-	if t.restore.Name == "" && t.restore.Source == "" && t.verified() {
-		t.enter(mysqlv1.RestoreLoading, loadingMessage) // handoverTimeout counts from here
-	}
+	t.restartHandover()
 	switch {
 	case t.served():
 		// Unlike a restore, another clone of a site has a later set.

@@ -21,6 +21,7 @@ func examples() map[string]proto.Message {
 		"initialize-restore": &wire.InitializeOrder{
 			Order: order(0, ""), Restore: &wire.RestoreSource{Host: "10.0.0.7", Port: 3306, GtidSet: uuid0 + ":1-8", DataBytes: 1 << 30},
 		},
+		"staged": &wire.InitializeOrder{Order: order(0, ""), Restore: &wire.RestoreSource{Staged: true, GtidSet: uuid0 + ":1-8"}},
 		"clone": &wire.CloneOrder{
 			Order: order(7, "db-0"), Donor: "db-0", DonorHost: "db-0.db", DonorPort: 3306, Reprovision: "old", Discarded: uuid0 + ":8",
 		},

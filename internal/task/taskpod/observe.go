@@ -28,8 +28,8 @@ const StartTimeout = 10 * time.Minute
 type Observation struct {
 	// Finished is true once the task has ended. If it has not Succeeded, Status.Error gives the cause.
 	Finished, Succeeded bool
-	// PodIP is set while the task runs.
-	PodIP string
+	// PodIP and Node are set while the task runs.
+	PodIP, Node string
 	// Status is the final status of a finished task, or the current status of a running one. It is zero if the pod
 	// did not answer, or was deleted after it had succeeded.
 	Status task.Status
@@ -82,7 +82,7 @@ func (r Runner) observe(ctx context.Context, job *batchv1.Job) (Observation, err
 func ObservePod(ctx context.Context, reader client.Reader, fetch Fetcher, pod *corev1.Pod) (Observation, error) {
 	if isRunning(pod) {
 		status, err := fetch.Fetch(ctx, pod.Status.PodIP)
-		o := Observation{PodIP: pod.Status.PodIP, Status: status, normalUntil: normalUntil(pod)}
+		o := Observation{PodIP: pod.Status.PodIP, Node: pod.Spec.NodeName, Status: status, normalUntil: normalUntil(pod)}
 		if err != nil {
 			o.Unreachable = err.Error()
 		}

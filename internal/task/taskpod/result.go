@@ -11,6 +11,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -163,8 +164,11 @@ func pullAdvice(reason string) string {
 
 // Timing converts the timing of a restore or a drill for a status.
 func Timing(t task.RestoreTiming) mysqlv1.RestoreTiming {
+	methods := map[plan.Method]mysqlv1.BackupMethod{
+		plan.Physical: mysqlv1.BackupPhysical, plan.Logical: mysqlv1.BackupLogical, plan.Snapshot: mysqlv1.BackupVolumeSnapshot,
+	}
 	return mysqlv1.RestoreTiming{
-		BackupBytes: t.BackupBytes, BackupMilliseconds: t.Backup.Milliseconds(),
+		Method: methods[t.Method], BackupBytes: t.BackupBytes, BackupMilliseconds: t.Backup.Milliseconds(),
 		Transactions: t.Transactions, ReplayMilliseconds: t.Replay.Milliseconds(),
 	}
 }

@@ -2113,6 +2113,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: backupMilliseconds
       type:
         scalar: numeric
+    - name: method
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.BackupMethod
     - name: replayMilliseconds
       type:
         scalar: numeric

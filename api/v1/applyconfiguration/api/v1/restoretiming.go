@@ -4,12 +4,18 @@
 
 package v1
 
+import (
+	apiv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
+
 // RestoreTimingApplyConfiguration represents a declarative configuration of the RestoreTiming type for use
 // with apply.
 //
 // RestoreTiming is the measured work of a restore or a drill.
 type RestoreTimingApplyConfiguration struct {
-	// backupBytes is the stored size of the full backup.
+	// method of the full backup.
+	Method *apiv1.BackupMethod `json:"method,omitempty"`
+	// backupBytes is the stored size of that backup.
 	BackupBytes *int64 `json:"backupBytes,omitempty"`
 	// backupMilliseconds is the time that it took to restore that backup and start a server on it.
 	BackupMilliseconds *int64 `json:"backupMilliseconds,omitempty"`
@@ -23,6 +29,14 @@ type RestoreTimingApplyConfiguration struct {
 // apply.
 func RestoreTiming() *RestoreTimingApplyConfiguration {
 	return &RestoreTimingApplyConfiguration{}
+}
+
+// WithMethod sets the Method field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Method field is set to the value of the last call.
+func (b *RestoreTimingApplyConfiguration) WithMethod(value apiv1.BackupMethod) *RestoreTimingApplyConfiguration {
+	b.Method = &value
+	return b
 }
 
 // WithBackupBytes sets the BackupBytes field in the declarative configuration to the given value
