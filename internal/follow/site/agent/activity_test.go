@@ -96,3 +96,24 @@ func TestForcedPromotionOfARecreatedDelayedSiteWaitsForAHungArchive(t *testing.T
 		}
 	})
 }
+
+type damagedReceiver struct{ fakeReceiver }
+
+func (damagedReceiver) SendFile(_ context.Context, file io.Reader, _ gtid.Set) error {
+	_, err := io.Copy(io.Discard, file)
+	return errors.Join(err, errors.New("wrong checksum"))
+}
+
+func TestForcedPromotionReportsASegmentThatFailsInItsMiddle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		a, east := forcing(t)
+		a.search.Timeline, a.route.timeline = east.Timeline.ID, east.Timeline.ID
+		for range 2 * archiveGrace / failureInterval {
+			time.Sleep(a.readArchive(t.Context(), damagedReceiver{fakeReceiver{largestore.Set(1, 59)}}, &repository.Tail{Timeline: east.Timeline.ID}))
+			isDrained(a)
+		}
+		if cause := a.whyUnread(time.Now()); !isDrained(a) || !strings.Contains(cause, "wrong checksum") {
+			t.Errorf("drained is %t with the cause %q", isDrained(a), cause)
+		}
+	})
+}

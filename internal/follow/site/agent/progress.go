@@ -36,6 +36,7 @@ type progress struct {
 	connected, idle bool
 	// admitted is the last transaction whose sending has begun.
 	admitted binlog.GTID
+	retries  retries
 }
 
 // reading is the state of the current route.
@@ -128,4 +129,26 @@ func (p *progress) drained(now time.Time, hasArchive bool) bool {
 func (p *progress) timedOut(now time.Time) bool {
 	_, broken := p.applier.Cause()
 	return p.drained(now, true) && !broken && !p.reached && !p.stopped && !p.ended.After(p.began)
+}
+
+// retries counts the reads of the archive that have failed in a row without adding a transaction to a set.
+type retries struct {
+	from  gtid.Set
+	count int
+}
+
+func (r *retries) record(from gtid.Set, err error) {
+	if err == nil || !from.Equal(r.from) {
+		*r = retries{from: from}
+	}
+	if err != nil {
+		r.count++
+	}
+}
+
+// futile reports whether the bytes of another read are no progress. Otherwise a segment that is damaged in its middle
+// would keep a forced promotion waiting forever.
+func (r *retries) futile(from gtid.Set) bool {
+	const most = 5
+	return r.count >= most && from.Equal(r.from)
 }

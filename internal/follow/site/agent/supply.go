@@ -139,12 +139,16 @@ func (a *Agent) readArchive(ctx context.Context, to receiver, tail *repository.T
 			a.locked(func() { a.progress.fail(time.Now(), "read the archive: "+objectstore.Cause(err)) })
 		}
 	})
-	found, err := tail.Read(ctx, to.Has(), func(file io.Reader) error {
+	has := to.Has()
+	found, err := tail.Read(ctx, has, func(file io.Reader) error {
 		a.locked(func() { a.progress.reading = reading{transport: site.ByArchive} })
-		return to.SendFile(ctx, io.TeeReader(file, archiveReads{a}), tail.Discarded)
+		return to.SendFile(ctx, io.TeeReader(file, archiveReads{a, has}), tail.Discarded)
 	})
 	a.mu.Lock()
 	defer a.mu.Unlock()
+	if err == nil || !a.progress.sentAt.Before(began) { // an outage of the store sends no bytes
+		a.progress.retries.record(has, err)
+	}
 	switch {
 	case ctx.Err() != nil || err == nil && found:
 		return 0
@@ -163,10 +167,18 @@ func (a *Agent) readArchive(ctx context.Context, to receiver, tail *repository.T
 }
 
 // archiveReads records that bytes arrive. A read from a lost NFS server neither fails nor returns.
-type archiveReads struct{ *Agent }
+type archiveReads struct {
+	*Agent
+
+	from gtid.Set
+}
 
 func (r archiveReads) Write(p []byte) (int, error) {
-	r.locked(func() { r.progress.sentAt = time.Now() })
+	r.locked(func() {
+		if !r.progress.retries.futile(r.from) {
+			r.progress.sentAt = time.Now()
+		}
+	})
 	return len(p), nil
 }
 
