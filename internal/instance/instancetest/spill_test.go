@@ -66,7 +66,7 @@ func largeTransaction(updates int) []string {
 func TestSpillFailsBeforeTmpIsFull(t *testing.T) {
 	w := newWorld(t, 1)
 	n := w.instances["db-0"]
-	n.mountSmall(n.setup.Paths.Tmp, "256m")
+	n.mountSmall(n.setup.Paths.Tmp, "640m")
 	w.build(1)
 	w.createWideRows()
 	const cause = "its temporary files"

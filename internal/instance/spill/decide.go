@@ -21,6 +21,8 @@ const (
 	purgePercent, purgeBytes = 10, 10240 * miB
 	// maxMargin is more than mysqld writes between two checks.
 	maxMargin = 4096 * miB
+	// leastFilesMargin covers a check that is late for lack of CPU time. A commit that finds /tmp full aborts mysqld.
+	leastFilesMargin = 1024 * miB
 )
 
 // The causes of a kill, with their remedies.
@@ -38,11 +40,13 @@ type quota struct{ used, room, limit int64 }
 // filesQuota keeps a node's disk above the eviction thresholds. Which of them the kubelet enforces is unknown, so one
 // step is always usable. Otherwise a disk just above a threshold would have less room than one just below it.
 func filesQuota(space volume.Space, used int64, onNode bool) quota {
-	free := space.Free + used
-	if !onNode {
-		return quotaOf(free, used)
+	usable := space.Free + used
+	if onNode {
+		usable = max(usable-space.Size/100*evictionPercent, min(usable, space.Size/100*evictionStep))
 	}
-	return quotaOf(max(free-space.Size/100*evictionPercent, min(free, space.Size/100*evictionStep)), used)
+	q := quotaOf(usable, used)
+	q.room = min(q.room, max(usable/2, usable-leastFilesMargin))
+	return q
 }
 
 // tablesQuota keeps temporary tables from causing an early purge, unless that takes most of the free space.

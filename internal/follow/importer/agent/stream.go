@@ -208,8 +208,8 @@ func feedProblem(status feed.Status) error {
 func applierProblem(f feed.ApplierFailure) error {
 	switch cause, lasting := f.Cause(); {
 	case lasting && f.Transaction.WithUUIDPrefix(feed.InsertedPrefix).IsEmpty():
-		return lastingError{errors.New("the cluster cannot apply a transaction; if that persists and no setting makes " +
-			"it valid, delete the cluster and its PVCs, and import again: " + cause)}
+		return lastingError{errors.New("the cluster cannot apply a transaction; if that persists, the primary's log names no lack of space, " +
+			"and no setting makes it valid, delete the cluster and its PVCs, and import again: " + cause)}
 	case cause != "":
 		return errors.New("the applier has stopped, and is being restarted")
 	}
