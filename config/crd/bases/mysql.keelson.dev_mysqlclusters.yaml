@@ -4302,7 +4302,7 @@ spec:
                       took to build the data.
                     properties:
                       backupBytes:
-                        description: backupBytes is the stored size of the full backup.
+                        description: backupBytes is the stored size of that backup.
                         format: int64
                         type: integer
                       backupMilliseconds:
@@ -4310,6 +4310,13 @@ spec:
                           restore that backup and start a server on it.
                         format: int64
                         type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
                       replayMilliseconds:
                         description: replayMilliseconds is the time that it took to
                           download and replay them.
@@ -5111,7 +5118,7 @@ spec:
                     description: timing is how long the Job took to build the data.
                     properties:
                       backupBytes:
-                        description: backupBytes is the stored size of the full backup.
+                        description: backupBytes is the stored size of that backup.
                         format: int64
                         type: integer
                       backupMilliseconds:
@@ -5119,6 +5126,13 @@ spec:
                           restore that backup and start a server on it.
                         format: int64
                         type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
                       replayMilliseconds:
                         description: replayMilliseconds is the time that it took to
                           download and replay them.
@@ -5399,8 +5413,7 @@ spec:
                           data.
                         properties:
                           backupBytes:
-                            description: backupBytes is the stored size of the full
-                              backup.
+                            description: backupBytes is the stored size of that backup.
                             format: int64
                             type: integer
                           backupMilliseconds:
@@ -5408,6 +5421,13 @@ spec:
                               to restore that backup and start a server on it.
                             format: int64
                             type: integer
+                          method:
+                            description: method of the full backup.
+                            enum:
+                            - Physical
+                            - Logical
+                            - VolumeSnapshot
+                            type: string
                           replayMilliseconds:
                             description: replayMilliseconds is the time that it took
                               to download and replay them.
