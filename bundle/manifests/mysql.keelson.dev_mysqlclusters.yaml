@@ -4298,6 +4298,37 @@ spec:
               backup:
                 description: backup summarizes the backups and the recoverable range.
                 properties:
+                  drillTiming:
+                    description: drillTiming is how long the drill at lastVerifiedTime
+                      took to build the data.
+                    properties:
+                      backupBytes:
+                        description: backupBytes is the stored size of that backup.
+                        format: int64
+                        type: integer
+                      backupMilliseconds:
+                        description: backupMilliseconds is the time that it took to
+                          restore that backup and start a server on it.
+                        format: int64
+                        type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
+                      replayMilliseconds:
+                        description: replayMilliseconds is the time that it took to
+                          download and replay them.
+                        format: int64
+                        type: integer
+                      transactions:
+                        description: transactions is the number of transactions that
+                          were replayed.
+                        format: int64
+                        type: integer
+                    type: object
                   lastSuccessfulTime:
                     description: lastSuccessfulTime is when the most recent backup
                       completed.
@@ -4328,6 +4359,12 @@ spec:
                       writes, so the archive is usually ahead of it.
                     format: date-time
                     type: string
+                  transactionsSinceFullBackup:
+                    description: |-
+                      transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
+                      updated together with recoverableTo.
+                    format: int64
+                    type: integer
                 type: object
               conditions:
                 description: |-
@@ -5043,6 +5080,16 @@ spec:
                       data.
                     maxLength: 64
                     type: string
+                  earlierClusterUIDs:
+                    description: |-
+                      earlierClusterUIDs are the values of replacedClusterUID of up to 16 earlier in-place restores, oldest first. An
+                      instance that still has such data is re-cloned onto a new PVC.
+                    items:
+                      maxLength: 64
+                      type: string
+                    maxItems: 16
+                    type: array
+                    x-kubernetes-list-type: atomic
                   gtidSet:
                     description: gtidSet is the set of transactions in the restored
                       data.
@@ -5068,6 +5115,36 @@ spec:
                     description: timeline that the data was restored from.
                     maxLength: 64
                     type: string
+                  timing:
+                    description: timing is how long the Job took to build the data.
+                    properties:
+                      backupBytes:
+                        description: backupBytes is the stored size of that backup.
+                        format: int64
+                        type: integer
+                      backupMilliseconds:
+                        description: backupMilliseconds is the time that it took to
+                          restore that backup and start a server on it.
+                        format: int64
+                        type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
+                      replayMilliseconds:
+                        description: replayMilliseconds is the time that it took to
+                          download and replay them.
+                        format: int64
+                        type: integer
+                      transactions:
+                        description: transactions is the number of transactions that
+                          were replayed.
+                        format: int64
+                        type: integer
+                    type: object
                   warning:
                     description: warning names a backup that was unusable, and what
                       may make the cluster answer queries differently than the source.
@@ -5332,6 +5409,37 @@ spec:
                         description: timeline that the data was restored from.
                         maxLength: 64
                         type: string
+                      timing:
+                        description: timing is how long the Job took to build the
+                          data.
+                        properties:
+                          backupBytes:
+                            description: backupBytes is the stored size of that backup.
+                            format: int64
+                            type: integer
+                          backupMilliseconds:
+                            description: backupMilliseconds is the time that it took
+                              to restore that backup and start a server on it.
+                            format: int64
+                            type: integer
+                          method:
+                            description: method of the full backup.
+                            enum:
+                            - Physical
+                            - Logical
+                            - VolumeSnapshot
+                            type: string
+                          replayMilliseconds:
+                            description: replayMilliseconds is the time that it took
+                              to download and replay them.
+                            format: int64
+                            type: integer
+                          transactions:
+                            description: transactions is the number of transactions
+                              that were replayed.
+                            format: int64
+                            type: integer
+                        type: object
                       warning:
                         description: warning names a backup that was unusable, and
                           what may make the cluster answer queries differently than
@@ -5366,8 +5474,14 @@ spec:
                         format: int64
                         type: integer
                     type: object
+                  pvc:
+                    description: |-
+                      pvc is the PVC of a new cluster's first instance, if the Job restores directly into it. It is empty if the Job uses
+                      a temporary volume.
+                    maxLength: 253
+                    type: string
                   source:
-                    description: source is the address of the server that offers the
+                    description: source is the address of the Job that offers the
                       verified data, while there is one.
                     maxLength: 256
                     type: string

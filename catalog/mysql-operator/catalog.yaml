@@ -3528,7 +3528,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:343a3141861333bb3b6331f4b6b6a18bb830cfd9a580d2044360f71b6e915484
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:487fcd4894248f96e4a35aae857239cef25ed398bac910b43a39b76ece7c0025
 name: keelson-mysql-operator.v0.5.0
 package: keelson-mysql-operator
 properties:
@@ -5107,7 +5107,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:343a3141861333bb3b6331f4b6b6a18bb830cfd9a580d2044360f71b6e915484
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:487fcd4894248f96e4a35aae857239cef25ed398bac910b43a39b76ece7c0025
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

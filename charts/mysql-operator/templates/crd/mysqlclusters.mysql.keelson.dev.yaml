@@ -4311,6 +4311,37 @@ spec:
               backup:
                 description: backup summarizes the backups and the recoverable range.
                 properties:
+                  drillTiming:
+                    description: drillTiming is how long the drill at lastVerifiedTime
+                      took to build the data.
+                    properties:
+                      backupBytes:
+                        description: backupBytes is the stored size of that backup.
+                        format: int64
+                        type: integer
+                      backupMilliseconds:
+                        description: backupMilliseconds is the time that it took to
+                          restore that backup and start a server on it.
+                        format: int64
+                        type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
+                      replayMilliseconds:
+                        description: replayMilliseconds is the time that it took to
+                          download and replay them.
+                        format: int64
+                        type: integer
+                      transactions:
+                        description: transactions is the number of transactions that
+                          were replayed.
+                        format: int64
+                        type: integer
+                    type: object
                   lastSuccessfulTime:
                     description: lastSuccessfulTime is when the most recent backup
                       completed.
@@ -4341,6 +4372,12 @@ spec:
                       writes, so the archive is usually ahead of it.
                     format: date-time
                     type: string
+                  transactionsSinceFullBackup:
+                    description: |-
+                      transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
+                      updated together with recoverableTo.
+                    format: int64
+                    type: integer
                 type: object
               conditions:
                 description: |-
@@ -5091,6 +5128,36 @@ spec:
                     description: timeline that the data was restored from.
                     maxLength: 64
                     type: string
+                  timing:
+                    description: timing is how long the Job took to build the data.
+                    properties:
+                      backupBytes:
+                        description: backupBytes is the stored size of that backup.
+                        format: int64
+                        type: integer
+                      backupMilliseconds:
+                        description: backupMilliseconds is the time that it took to
+                          restore that backup and start a server on it.
+                        format: int64
+                        type: integer
+                      method:
+                        description: method of the full backup.
+                        enum:
+                        - Physical
+                        - Logical
+                        - VolumeSnapshot
+                        type: string
+                      replayMilliseconds:
+                        description: replayMilliseconds is the time that it took to
+                          download and replay them.
+                        format: int64
+                        type: integer
+                      transactions:
+                        description: transactions is the number of transactions that
+                          were replayed.
+                        format: int64
+                        type: integer
+                    type: object
                   warning:
                     description: warning names a backup that was unusable, and what
                       may make the cluster answer queries differently than the source.
@@ -5355,6 +5422,37 @@ spec:
                         description: timeline that the data was restored from.
                         maxLength: 64
                         type: string
+                      timing:
+                        description: timing is how long the Job took to build the
+                          data.
+                        properties:
+                          backupBytes:
+                            description: backupBytes is the stored size of that backup.
+                            format: int64
+                            type: integer
+                          backupMilliseconds:
+                            description: backupMilliseconds is the time that it took
+                              to restore that backup and start a server on it.
+                            format: int64
+                            type: integer
+                          method:
+                            description: method of the full backup.
+                            enum:
+                            - Physical
+                            - Logical
+                            - VolumeSnapshot
+                            type: string
+                          replayMilliseconds:
+                            description: replayMilliseconds is the time that it took
+                              to download and replay them.
+                            format: int64
+                            type: integer
+                          transactions:
+                            description: transactions is the number of transactions
+                              that were replayed.
+                            format: int64
+                            type: integer
+                        type: object
                       warning:
                         description: warning names a backup that was unusable, and
                           what may make the cluster answer queries differently than
@@ -5389,8 +5487,14 @@ spec:
                         format: int64
                         type: integer
                     type: object
+                  pvc:
+                    description: |-
+                      pvc is the PVC of a new cluster's first instance, if the Job restores directly into it. It is empty if the Job uses
+                      a temporary volume.
+                    maxLength: 253
+                    type: string
                   source:
-                    description: source is the address of the server that offers the
+                    description: source is the address of the Job that offers the
                       verified data, while there is one.
                     maxLength: 256
                     type: string
