@@ -40,3 +40,12 @@ func TestRestoreTimeScalesTheLastMeasurement(t *testing.T) {
 		}
 	}
 }
+
+func TestWhyShowsTheProgressOfARestoreInsteadOfADeadline(t *testing.T) {
+	c := &mysqlv1.MySQLCluster{}
+	c.Status.HA = &mysqlv1.HAStatus{Step: "Bootstrap", StepDeadline: &metav1.MicroTime{}}
+	c.Status.Restore = &mysqlv1.ClusterRestoreStatus{Progress: &mysqlv1.Progress{Stage: "Replaying", SecondsLeft: 57}}
+	if got := strings.Join(pendingChanges(c, time.Now()), " "); got != "Restore: Replaying, 57s left." {
+		t.Errorf("got %q", got)
+	}
+}

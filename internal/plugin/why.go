@@ -114,13 +114,21 @@ func primaryNow(c *mysqlv1.MySQLCluster) string {
 	return "it has no primary yet"
 }
 
+// stepInProgress omits the deadline of the bootstrap during a restore or the copy of an import, which outlast it.
+func stepInProgress(c *mysqlv1.MySQLCluster, now time.Time) []string {
+	switch ha, r := haStatus(c), c.Status.Restore; {
+	case ha.Step == "" || c.Status.ImportStep() == mysqlv1.ImportCopying:
+		return nil
+	case r != nil && !ha.Bootstrapped:
+		return []string{"Restore: " + restoreProgress(r) + "."}
+	default:
+		return []string{"Step in progress: " + stepName(ha) + deadline(ha.StepDeadline, now)}
+	}
+}
+
 // pendingChanges describes the stored steps, requests and cooldowns.
 func pendingChanges(c *mysqlv1.MySQLCluster, now time.Time) []string {
-	ha := haStatus(c)
-	var out []string
-	if ha.Step != "" && c.Status.ImportStep() != mysqlv1.ImportCopying { // a copy outlasts the deadline of the bootstrap
-		out = append(out, "Step in progress: "+stepName(ha)+deadline(ha.StepDeadline, now))
-	}
+	ha, out := haStatus(c), stepInProgress(c, now)
 	if r := requestOf(c); r.ID != "" && r.ID != ha.Answered {
 		out = append(out, "Pending request: promote "+r.Instance+".")
 	}

@@ -2,7 +2,10 @@
 
 package task
 
-import "testing"
+import (
+	"testing"
+	"time"
+)
 
 func TestStatusDropsATotalThatWasExceeded(t *testing.T) {
 	var r Reporter
@@ -12,5 +15,12 @@ func TestStatusDropsATotalThatWasExceeded(t *testing.T) {
 	}
 	if r.Add(1); r.Status().Progress != (Progress{Stage: StageUploading, Bytes: 49}) {
 		t.Errorf("got %+v; want only the bytes", r.Status())
+	}
+}
+
+func TestTimeLeftIsUnknownDuringTheStart(t *testing.T) {
+	p := Progress{Bytes: 10, Total: 1000}
+	if early, later := estimate(p, 5*time.Second), estimate(p, 100*time.Second); early != 0 || later != 9901 {
+		t.Errorf("got %d s after 5 s, and %d s after 100 s", early, later)
 	}
 }

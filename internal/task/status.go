@@ -209,7 +209,8 @@ func IsPermanent(err error) bool {
 
 // estimate returns the seconds that the rest of a stage takes at the rate so far.
 func estimate(p Progress, elapsed time.Duration) int64 {
-	if p.Bytes <= p.Total/1000 || p.Total <= p.Bytes { // the first bytes mostly measure the start
+	starting := p.Bytes <= p.Total/1000 || p.Bytes < p.Total/10 && elapsed < time.Minute // the rate would be that of the start
+	if starting || p.Total <= p.Bytes {
 		return 0
 	}
 	return int64(elapsed.Seconds()*float64(p.Total-p.Bytes)/float64(p.Bytes)) + 1

@@ -144,7 +144,7 @@ func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLCl
 		return err
 	}
 	s.cluster = cluster
-	if now := status.Restore; before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC {
+	if now := status.Restore; before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC || before.Attempts != now.Attempts {
 		logr.FromContextOrDiscard(ctx).Info("Restore step began", "step", now.Step, "message", now.Message)
 		r.Events.Publish(cluster, []events.Event{stepEvent(now)})
 	}

@@ -62,7 +62,7 @@ func (t transition) whyUnstage() string {
 	case r.PVC == "":
 		return ""
 	case t.Job.Unplaced != "":
-		return "the Job cannot run on the node of the first instance: " + t.Job.Unplaced
+		return "the Job cannot run on the node of the first instance, which needs room for it and any backup PVC: " + t.Job.Unplaced
 	case r.Step == mysqlv1.RestoreLoading && r.Source != "" && t.Now.Sub(r.StepTime.Time) > handoverTimeout && t.handoverFails():
 		return fmt.Sprintf("the first instance has not started on the restored data within %s", handoverTimeout)
 	}

@@ -133,7 +133,7 @@ func (t transition) enter(step mysqlv1.RestoreStep, message string) {
 	t.restore.Step, t.restore.StepTime, t.restore.Progress = step, metav1.NewTime(t.Now), nil
 	t.say(message)
 	if step == mysqlv1.RestoreDone || step == mysqlv1.RestoreFailed {
-		t.restore.Source, t.restore.ClosedGTIDSet = "", nil
+		t.restore.Source, t.restore.ClosedGTIDSet, t.restore.NextAttemptTime = "", nil, nil
 	}
 }
 

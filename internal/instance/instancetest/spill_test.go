@@ -51,8 +51,11 @@ func (w *world) expectKilled(cause string, statements ...string) {
 	w.eventually("the manager has logged that "+cause, func() bool { return kills() > before })
 	other.exec("COMMIT")
 	w.eventually("the session has ended", func() bool {
-		return w.admin("db-0").query("SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_COMMAND = 'Killed'") == "0"
+		return w.admin("db-0").query("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'") == "0"
 	})
+	if got := kills() - before; got != 1 {
+		w.t.Errorf("the manager has logged %d kills, want one", got)
+	}
 	if exits := w.snapshot("db-0").GetMysqldExits(); exits > 0 {
 		w.t.Fatalf("mysqld exited %d times", exits)
 	}

@@ -162,6 +162,7 @@ func (g *guard) enforce(ctx context.Context, db *sql.DB, files listing, l limits
 		caches, err = files.binlogCaches(ctx, db)
 		err = errors.Join(err, addInnoDB(ctx, db, sessions))
 	}
+	markKilled(sessions, g.before.sessions)
 	g.owners.assign(files.sizes, caches, sessions)
 	now := sample{l, sessions}
 	chosen := victims(now, g.before)
@@ -171,11 +172,12 @@ func (g *guard) enforce(ctx context.Context, db *sql.DB, files listing, l limits
 		g.setPause(pause{time.Now(), held}) // first, or the applier would be restarted
 		chosen = map[int64]string{id: causeApplier}
 	}
-	for _, s := range sessions {
+	for i, s := range sessions {
 		if chosen[s.id] == "" {
 			continue
 		}
 		if _, err := db.ExecContext(ctx, "KILL CONNECTION ?", s.id); err == nil { // otherwise it has ended
+			g.before.sessions[i].command = killed
 			g.kills.Inc()
 			g.env.Log.Info("Killed a session because "+chosen[s.id], "connection", s.id, "user", s.user,
 				"filesMiB", s.files/miB, "tablesMiB", s.tables/miB)

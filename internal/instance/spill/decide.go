@@ -39,7 +39,7 @@ type quota struct{ used, room, limit int64 }
 
 // filesQuota keeps a node's disk above the eviction thresholds. Which of them the kubelet enforces is unknown, so one
 // step is always usable. Otherwise a disk just above a threshold would have less room than one just below it.
-func filesQuota(space volume.Space, used int64, onNode bool) quota {
+func filesQuota(space volume.Space, used int64, onNode bool) quota { //nolint:revive // a fact about the disk
 	usable := space.Free + used
 	if onNode {
 		usable = max(usable-space.Size/100*evictionPercent, min(usable, space.Size/100*evictionStep))
@@ -81,7 +81,21 @@ func (s session) isAltering() bool { return s.state == "altering table" }
 
 // isEnding spares a commit, which would become visible without its acknowledgement.
 func (s session) isEnding() bool {
-	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync") || s.command == "Killed"
+	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync") || s.command == killed
+}
+
+const killed = "Killed"
+
+// markKilled carries a kill over to the next pass, because the Performance Schema keeps showing the session's command.
+func markKilled(sessions, before []session) {
+	for _, old := range before {
+		if old.command != killed {
+			continue
+		}
+		if i := slices.IndexFunc(sessions, func(s session) bool { return s.id == old.id }); i >= 0 {
+			sessions[i].command = killed
+		}
+	}
 }
 
 func (s session) mayBeKilled() bool {
