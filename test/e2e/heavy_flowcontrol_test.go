@@ -90,11 +90,21 @@ func delayEndsWithRestartedReplica(t *testing.T, c *mysqlv1.MySQLCluster, _ func
 	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
 }
 
-// The request is repeated, because it is refused while the replicas apply the workload's DDL or large transactions.
+// The request is repeated, because it is refused or aborted while the replicas apply DDL or a large transaction.
 func switchoverEndsDelay(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
 	began := metav1.Now()
-	eventually(t, 4*time.Minute, func() error { return env.Promote(guarded(t), c, aReplica(c)) })
-	replaced(t, c)
+	eventually(t, 4*time.Minute, func() error {
+		if err := env.Promote(guarded(t), c, aReplica(c)); err != nil {
+			return err
+		}
+		eventually(t, heavyTimeout, func() error {
+			if ha := read(t, c).Status.HA; ha.Step != "" || !ha.Opened {
+				return fmt.Errorf("the switchover has not ended: %+v", ha)
+			}
+			return nil
+		})
+		return framework.Replaced(c, read(t, c))
+	})
 	expectDrain(t, c, began)
 	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
 }
