@@ -95,7 +95,9 @@ func (w *world) awaitNoDelay(because string) {
 	w.t.Helper()
 	admin := w.admin(w.ha.primary)
 	w.scrapeUntil(w.ha.primary, "the delay ends because "+because, func(s scraped) bool {
-		return s[delayMetric] == 0 && admin.query("SELECT @@binlog_group_commit_sync_delay") == "0"
+		var delay int
+		err := admin.db.QueryRowContext(w.t.Context(), "SELECT @@binlog_group_commit_sync_delay").Scan(&delay)
+		return err == nil && delay == 0 && s[delayMetric] == 0 // a primary that closes kills this session
 	})
 }
 
