@@ -75,6 +75,7 @@ nav:
   - reference/operator-flags.md
   - reference/labels-annotations.md
   - reference/webhooks.md
+  - reference/backups.md
   - reference/backup-format.md
   - reference/logical-copies.md
   - reference/compatibility.md
