@@ -45,7 +45,7 @@ func TestWhyShowsTheProgressOfARestoreInsteadOfADeadline(t *testing.T) {
 	c := &mysqlv1.MySQLCluster{}
 	c.Status.HA = &mysqlv1.HAStatus{Step: "Bootstrap", StepDeadline: &metav1.MicroTime{}}
 	c.Status.Restore = &mysqlv1.ClusterRestoreStatus{Progress: &mysqlv1.Progress{Stage: "Replaying", SecondsLeft: 57}}
-	if got := strings.Join(pendingChanges(c, time.Now()), " "); got != "Restore: Replaying, 57s left." {
+	if got := strings.Join(pendingChanges(c, time.Time{}), " "); got != "Restore: Replaying, 57s left." {
 		t.Errorf("got %q", got)
 	}
 }
