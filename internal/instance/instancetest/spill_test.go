@@ -35,6 +35,7 @@ func (w *world) expectKilled(cause string, statements ...string) {
 	}
 	before, other := kills(), w.connect("db-0")
 	other.exec("CREATE TABLE IF NOT EXISTS other (id INT PRIMARY KEY AUTO_INCREMENT, v TEXT)")
+	id := other.query("SELECT CONNECTION_ID()")
 	other.exec("BEGIN")
 	other.exec("INSERT INTO other (v) VALUES (REPEAT('a', 50000)), ('b')")
 	conn, err := w.connect("db-0").db.Conn(w.t.Context())
@@ -50,6 +51,7 @@ func (w *world) expectKilled(cause string, statements ...string) {
 	}
 	w.eventually("the manager has logged that "+cause, func() bool { return kills() > before })
 	other.exec("COMMIT")
+	other.expect("SELECT CONNECTION_ID()", id) // the pool would replace a killed connection silently
 	w.eventually("the session has ended", func() bool {
 		return w.admin("db-0").query("SELECT COUNT(*) FROM information_schema.PROCESSLIST WHERE COMMAND = 'Killed'") == "0"
 	})
@@ -76,7 +78,16 @@ func TestSpillFailsBeforeTmpIsFull(t *testing.T) {
 	w.connect("db-0").exec("SELECT * FROM wide ORDER BY v LIMIT 9999, 1")
 	w.expectKilled(cause, "SET max_sort_length = 60000, sort_buffer_size = 2000000", "SELECT id FROM wide ORDER BY REPEAT(v, 25)")
 	w.expectKilled(cause, largeTransaction(20)...)
-	w.expectKilled(cause, "ALTER TABLE wide "+strings.Repeat("ADD INDEX (v), ", 40)+"ALGORITHM = INPLACE")
+}
+
+// An index build allocates its files at once, and fails by itself if they do not fit. These only exceed the limit.
+func TestSpillEndsAnIndexBuild(t *testing.T) {
+	w := newWorld(t, 1)
+	n := w.instances["db-0"]
+	n.mountSmall(n.setup.Paths.Tmp, "640m")
+	w.build(1)
+	w.createWideRows()
+	w.expectKilled("its temporary files", "ALTER TABLE wide "+strings.Repeat("ADD INDEX (v), ", 20)+"ALGORITHM = INPLACE")
 }
 
 func TestSpillFailsBeforeTheDataVolumeIsFull(t *testing.T) {

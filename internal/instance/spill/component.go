@@ -158,7 +158,7 @@ func (g *guard) enforce(ctx context.Context, db *sql.DB, files listing, l limits
 		return err
 	}
 	var caches map[uint64]bool
-	if l.tables.used > l.tables.room || l.files.used > min(l.binlog, l.replica) {
+	if l.tables.used > l.tables.room || l.files.used > min(l.binlog, l.replica, l.files.room) {
 		caches, err = files.binlogCaches(ctx, db)
 		err = errors.Join(err, addInnoDB(ctx, db, sessions))
 	}

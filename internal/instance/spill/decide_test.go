@@ -106,3 +106,13 @@ func TestApplierPausesUntilThereIsRoom(t *testing.T) {
 		t.Error("want the pause to end only with more room or at the next attempt")
 	}
 }
+
+func TestSmallTransactionIsNotBlamedForAnIndexBuild(t *testing.T) {
+	for command, operations := range map[string]int64{"Sleep": 1000, "Query": 5} {
+		sessions := []session{{work: work{1, 1}, command: command, operations: operations}, {work: work{2, 1}, state: "altering table"}}
+		new(owners).assign(map[uint64]int64{7: 8 * miB}, map[uint64]bool{}, sessions)
+		if sessions[1].files != 8*miB {
+			t.Errorf("got %+v", sessions)
+		}
+	}
+}

@@ -20,11 +20,14 @@ type file struct {
 // claim is how much a file grew while a transaction used temporary files, and how often it used them.
 type claim struct{ growth, operations int64 }
 
-// assign takes a sample of the files' sizes, and adds them to their sessions.
+// assign takes a sample of the files' sizes, and adds them to their sessions. binlogCaches is nil if unknown.
 func (o *owners) assign(sizes map[uint64]int64, binlogCaches map[uint64]bool, sessions []session) {
 	next := owners{files: map[uint64]file{}, operations: map[int64]int64{}}
 	for inode, size := range sizes {
 		f := o.files[inode].resized(size, sessions, o.operations)
+		if binlogCaches != nil && !binlogCaches[inode] {
+			f.dropIdle(sessions)
+		}
 		next.files[inode] = f
 		if s := f.owner(sessions); s != nil {
 			s.files += size
@@ -48,13 +51,32 @@ func (f file) resized(size int64, sessions []session, before map[int64]int64) fi
 		c := f.claims[s.work]
 		// Other threads write the files of an index build.
 		if used := s.operations - before[s.id]; size > f.size && (used != 0 || s.isAltering()) {
-			c = claim{c.growth + size - f.size, c.operations + used}
+			c = claim{c.growth + size - f.size, c.operations + max(used, s.hiddenOperations(size-f.size))}
 		}
 		if ended := s.command == "Sleep" && s.transaction == 0; c.growth > 0 && !ended {
 			next.claims[s.work] = c
 		}
 	}
 	return next
+}
+
+// hiddenOperations estimates the writes of an index build, at less than a sort of that size has. Without any, it would
+// lose its files to a small transaction of the same moment.
+func (s session) hiddenOperations(growth int64) int64 {
+	const bytesPerWrite = 256 << 10
+	if !s.isAltering() {
+		return 0
+	}
+	return growth / bytesPerWrite
+}
+
+// dropIdle removes the claims of idle sessions, which hold no file but their binlog cache.
+func (f file) dropIdle(sessions []session) {
+	for _, s := range sessions {
+		if s.command == "Sleep" {
+			delete(f.claims, s.work)
+		}
+	}
 }
 
 // owner returns nil if no session has a claim.
