@@ -12,7 +12,7 @@ import (
 func slowFlushing() map[string]string {
 	return map[string]string{
 		"innodb_io_capacity": "100", "innodb_idle_flush_pct": "0", "innodb_max_dirty_pages_pct_lwm": "80",
-		"innodb_adaptive_flushing": "OFF",
+		"innodb_adaptive_flushing": "OFF", "innodb_io_capacity_max": "200",
 	}
 }
 
