@@ -108,10 +108,12 @@ func (w *world) updateHotRow() (stop func()) {
 	app.exec("INSERT INTO hot VALUES (1, 0)")
 	var stopped atomic.Bool
 	var writers sync.WaitGroup
+	// At full speed, a fast machine would commit minutes of backlog before the first delay.
+	pace := time.NewTicker(25 * time.Millisecond)
 	for range 2 {
 		writers.Go(func() {
 			for !stopped.Load() && app.try("UPDATE hot SET n = n + 1") == nil {
-				continue
+				<-pace.C
 			}
 		})
 	}
