@@ -5,6 +5,7 @@ package instance
 import (
 	"errors"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/staging"
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/lostfound"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
@@ -15,7 +16,7 @@ import (
 func (m *Manager) removeLeftovers() error {
 	err := bootstrap.RemoveLeftovers(m.cfg.Paths)
 	if rec, _ := m.store.Get(); !rec.Initialized && rec.Lost == (marker.Lost{}) {
-		err = errors.Join(err, bootstrap.RemoveData(m.cfg.Paths))
+		err = errors.Join(err, staging.Return(m.cfg.Paths.Staging(), m.cfg.Paths.Datadir()), bootstrap.RemoveData(m.cfg.Paths))
 	}
 	return err
 }

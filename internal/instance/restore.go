@@ -33,7 +33,7 @@ func restoreWork(m *Manager, from *wire.RestoreSource) work {
 		if err != nil {
 			return nil, errors.Join(err, s.Kill(), s.DB.Close())
 		}
-		if err := restore.DiscardPrevious(m.cfg.Paths); err != nil {
+		if err := errors.Join(staging.Keep(m.cfg.Paths.Staging()), restore.DiscardPrevious(m.cfg.Paths)); err != nil {
 			m.log.Error(err, "Failed to free the space of the replaced data")
 		}
 		return s, nil

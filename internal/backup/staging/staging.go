@@ -13,8 +13,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
-// verified is the name of a complete data directory.
-const verified = "verified"
+const (
+	// verified is the name of a complete data directory.
+	verified = "verified"
+	// taken is a directory that exists until the instance has started on the data. Return puts the data into it.
+	taken = "taken"
+)
 
 // Begin deletes what earlier attempts have left, and returns the directory of a new one.
 func Begin(root string) (attempt string, err error) {
@@ -49,13 +53,32 @@ func End(attempt string) error {
 	return errors.Join(ignoreMissing(err), os.RemoveAll(attempt))
 }
 
-// Take moves the published data directory.
+// Take moves the data directory that was published or returned. Keep or Return must follow.
 func Take(root, to string) error {
-	if err := os.Rename(filepath.Join(root, verified), to); err != nil {
+	err := os.MkdirAll(filepath.Join(root, taken), 0o750)
+	if err == nil {
+		err = os.Rename(filepath.Join(root, verified), to)
+	}
+	if errors.Is(err, fs.ErrNotExist) {
+		err = os.Rename(filepath.Join(root, taken, verified), to)
+	}
+	if err != nil {
 		return fmt.Errorf("take the verified data of the restore Job: %w", err)
 	}
 	return nil
 }
+
+// Return undoes Take, so that an interrupted start does not repeat the restore. It does nothing after Keep, or once
+// another attempt has begun.
+func Return(root, from string) error {
+	if err := ignoreMissing(os.Rename(from, filepath.Join(root, taken, verified))); err != nil {
+		return fmt.Errorf("keep the restored data for another start: %w", err)
+	}
+	return nil
+}
+
+// Keep makes Take final.
+func Keep(root string) error { return os.RemoveAll(filepath.Join(root, taken)) }
 
 // Clear empties the staging directory, which need not exist. The directory stays, because a Job may have mounted it.
 func Clear(root string) error {

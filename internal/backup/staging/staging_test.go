@@ -48,3 +48,26 @@ func TestEndDeletesAResultThatWasNotTaken(t *testing.T) {
 		t.Errorf("the attempt left %v (%v)", left, err)
 	}
 }
+
+func TestReturnedDataCanBeTakenAgain(t *testing.T) {
+	for name, c := range map[string]struct {
+		meanwhile func(root string) error
+		want      bool
+	}{
+		"after an interrupted start": {func(string) error { return nil }, true},
+		"after a successful start":   {Keep, false},
+		"after another attempt":      {func(root string) error { _, err := Begin(root); return err }, false},
+	} {
+		root, to := t.TempDir(), filepath.Join(t.TempDir(), "data")
+		_, datadir := build(t, root, "table")
+		must(t, Publish(datadir))
+		must(t, Take(root, to))
+		must(t, c.meanwhile(root))
+		must(t, Return(root, to))
+		must(t, os.RemoveAll(to))
+		err := Take(root, to)
+		if _, missing := os.Stat(filepath.Join(to, "table")); (err == nil) != c.want || (missing == nil) != c.want {
+			t.Errorf("%s: Take returned %v, and the table has %v", name, err, missing)
+		}
+	}
+}

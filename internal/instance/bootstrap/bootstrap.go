@@ -65,10 +65,10 @@ func TakeStaged(p layout.Paths) error {
 	if err := RemoveLeftovers(p); err != nil {
 		return err
 	}
-	if err := staging.Take(p.Staging(), p.Incoming()); err != nil {
+	if err := staging.Take(p.Staging(), p.Datadir()); err != nil {
 		return err
 	}
-	return adopt(p)
+	return mysqld.SyncVolume(p.Datadir())
 }
 
 // adopt renames the complete incoming directory to the datadir.

@@ -147,6 +147,7 @@ func TestStagedRestoreNeverLeavesPartialData(t *testing.T) {
 	r.expectRefused(all, "has the GTID set")
 
 	status := r.w.startJob(restore).result()
+	r.expectRefused("", "has the GTID set") // the data outlasts a start that ends with a kill of mysqld
 	app := r.open(status)
 	app.expect(recoveryContents, want)
 	app.exec("XA COMMIT 'undecided'")
