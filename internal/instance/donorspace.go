@@ -15,8 +15,6 @@ import (
 const (
 	// donorSpaceInterval is short, because a bulk load fills a small volume within seconds.
 	donorSpaceInterval = 250 * time.Millisecond
-	// donorCooldown makes the next attempt use another donor. With this one it would fail in the same way.
-	donorCooldown = 10 * time.Minute
 
 	donorSpaceExhausted = "the donor's volume has no space for more relay logs; raise storage.size or storage.maxSize"
 )
@@ -26,7 +24,7 @@ const (
 func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-chan struct{} {
 	mustEnd := make(chan struct{})
 	go func() {
-		tick := time.NewTicker(donorSpaceInterval)
+		began, tick := time.Now(), time.NewTicker(donorSpaceInterval)
 		defer tick.Stop()
 		for headroom := (volume.Headroom{}); ctx.Err() == nil; <-tick.C {
 			space, _ := volume.Stat(dir) // zero means unknown
@@ -36,7 +34,7 @@ func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-
 			}
 			if in.noteDonorSpaceLow(ctx) && exhausted {
 				in.mu.Lock()
-				in.donorExhausted = time.Now()
+				in.donorAvoidedUntil = time.Now().Add(donorCooldown(time.Since(began)))
 				in.mu.Unlock()
 				close(mustEnd)
 				return
@@ -45,6 +43,13 @@ func watchDonorSpace(ctx context.Context, in *inbox, dir string, wake func()) <-
 		}
 	}()
 	return mustEnd
+}
+
+// donorCooldown returns how long a donor is avoided whose volume was full after a time, because it would fail in the
+// same way. That is long enough for it to catch up, and for every other replica to be tried before the primary is.
+func donorCooldown(held time.Duration) time.Duration {
+	const mostReplicas = 16
+	return max(10*time.Minute, (mostReplicas+1)*held)
 }
 
 // noteDonorSpaceLow marks the lease that ctx belongs to, and reports whether its relay logs can grow.
@@ -63,5 +68,5 @@ func (in *inbox) donorSpaceLow() bool {
 	if in.lease != nil {
 		return in.lease.spaceLow
 	}
-	return time.Since(in.donorExhausted) < donorCooldown
+	return time.Now().Before(in.donorAvoidedUntil)
 }

@@ -102,8 +102,8 @@ type inbox struct {
 	job     *job
 	lease   *donorLease
 	stop    bool
-	// donorExhausted is when a lease last ended for lack of space.
-	donorExhausted time.Time
+	// donorAvoidedUntil is set when a lease ends for lack of space.
+	donorAvoidedUntil time.Time
 	// noOpGTIDs are the GTIDs of no-op errant transactions that replicas have reported.
 	noOpGTIDs gtid.Set
 	// started is true while mysqld is running or about to start.
