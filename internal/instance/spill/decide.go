@@ -66,6 +66,8 @@ type session struct {
 	user, command, state string
 	// foreground is true for a connection or a scheduled event, and applier for a thread that applies transactions.
 	foreground, applier bool
+	// seconds is how long it has been in its statement.
+	seconds int64
 	// operations counts its reads and writes of temporary files.
 	operations int64
 	// files and tables are the bytes that it holds. binlogCache is a part of files.
@@ -78,6 +80,7 @@ type session struct {
 type work struct{ id, transaction int64 }
 
 func (s session) isAltering() bool { return s.state == "altering table" }
+func (s session) isIdle() bool     { return s.command == "Sleep" }
 
 // isEnding spares a commit, which would become visible without its acknowledgement.
 func (s session) isEnding() bool {

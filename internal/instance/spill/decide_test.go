@@ -116,3 +116,20 @@ func TestSmallTransactionIsNotBlamedForAnIndexBuild(t *testing.T) {
 		}
 	}
 }
+
+func TestLongAlterIsNotBlamedForTheFilesOfOthers(t *testing.T) {
+	for name, c := range map[string]struct {
+		other   session
+		isCache bool
+	}{
+		"a later index build": {session{state: "altering table", seconds: 1}, false},
+		"a transaction":       {session{operations: 5}, true},
+	} {
+		c.other.work = work{2, 1}
+		sessions := []session{{work: work{1, 1}, state: "altering table", seconds: 3600}, c.other}
+		new(owners).assign(map[uint64]int64{7: 8 * miB}, map[uint64]bool{7: c.isCache}, sessions)
+		if sessions[0].files != 0 || sessions[1].files != 8*miB {
+			t.Errorf("%s: got %+v", name, sessions)
+		}
+	}
+}

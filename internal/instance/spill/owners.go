@@ -25,8 +25,11 @@ func (o *owners) assign(sizes map[uint64]int64, binlogCaches map[uint64]bool, se
 	next := owners{files: map[uint64]file{}, operations: map[int64]int64{}}
 	for inode, size := range sizes {
 		f := o.files[inode].resized(size, sessions, o.operations)
-		if binlogCaches != nil && !binlogCaches[inode] {
-			f.dropIdle(sessions)
+		switch {
+		case binlogCaches[inode]:
+			f.dropClaims(sessions, session.isAltering)
+		case binlogCaches != nil:
+			f.dropClaims(sessions, session.isIdle) // they hold no file but their binlog cache
 		}
 		next.files[inode] = f
 		if s := f.owner(sessions); s != nil {
@@ -53,7 +56,7 @@ func (f file) resized(size int64, sessions []session, before map[int64]int64) fi
 		if used := s.operations - before[s.id]; size > f.size && (used != 0 || s.isAltering()) {
 			c = claim{c.growth + size - f.size, c.operations + max(used, s.hiddenOperations(size-f.size))}
 		}
-		if ended := s.command == "Sleep" && s.transaction == 0; c.growth > 0 && !ended {
+		if ended := s.isIdle() && s.transaction == 0; c.growth > 0 && !ended {
 			next.claims[s.work] = c
 		}
 	}
@@ -70,20 +73,22 @@ func (s session) hiddenOperations(growth int64) int64 {
 	return growth / bytesPerWrite
 }
 
-// dropIdle removes the claims of idle sessions, which hold no file but their binlog cache.
-func (f file) dropIdle(sessions []session) {
+func (f file) dropClaims(sessions []session, of func(session) bool) {
 	for _, s := range sessions {
-		if s.command == "Sleep" {
+		if of(s) {
 			delete(f.claims, s.work)
 		}
 	}
 }
 
-// owner returns nil if no session has a claim.
+// owner returns nil if no session has a claim. Simultaneous index builds have equal claims. The latest one gets the
+// file, because a build creates most of its files at its start, and has the least work to lose.
 func (f file) owner(sessions []session) (found *session) {
 	var best claim
 	for i, s := range sessions {
-		if c := f.claims[s.work]; cmp.Or(cmp.Compare(c.growth, best.growth), cmp.Compare(c.operations, best.operations)) > 0 {
+		c := f.claims[s.work]
+		order := cmp.Or(cmp.Compare(c.growth, best.growth), cmp.Compare(c.operations, best.operations))
+		if order > 0 || order == 0 && found != nil && s.seconds < found.seconds {
 			best, found = c, &sessions[i]
 		}
 	}

@@ -105,13 +105,13 @@ func operationsOf(instrument string) string {
 func readSessions(ctx context.Context, db *sql.DB) (all []session, err error) {
 	var s session
 	err = resultset.Each(ctx, db, `SELECT PROCESSLIST_ID, COALESCE(PROCESSLIST_USER, ''), COALESCE(PROCESSLIST_COMMAND, ''),
-		COALESCE(PROCESSLIST_STATE, ''), NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker'),
+		COALESCE(PROCESSLIST_STATE, ''), COALESCE(PROCESSLIST_TIME, 0), NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker'),
 		NAME IN ('thread/sql/replica_worker', 'thread/sql/replica_sql'),
 		COALESCE((SELECT MAX(EVENT_ID) FROM performance_schema.events_transactions_current x
 			WHERE x.THREAD_ID = t.THREAD_ID AND x.STATE = 'ACTIVE'), 0), `+
 		operationsOf("sql/io_cache")+` + `+operationsOf("sql/hash_join")+` + `+operationsOf("innodb/innodb_temp_file")+`
 		FROM performance_schema.threads t WHERE PROCESSLIST_ID > 0`,
-		[]any{&s.id, &s.user, &s.command, &s.state, &s.foreground, &s.applier, &s.transaction, &s.operations},
+		[]any{&s.id, &s.user, &s.command, &s.state, &s.seconds, &s.foreground, &s.applier, &s.transaction, &s.operations},
 		func() { all = append(all, s) })
 	if err != nil {
 		return nil, fmt.Errorf("list sessions: %w", err)
