@@ -87,7 +87,7 @@ func instanceComponents(cfg instance.Config) component.Set {
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
 		guarding.From(pressure.New(paths)),
-		progress.New(),
+		progress.New(cfg.Cluster),
 		spill.New(paths, guarding.DB),
 		querylog.New(paths),
 		restore.NewService(),

@@ -118,7 +118,7 @@ func runManager(file string) error {
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		numbering.New(cfg.Paths),
 		guarding.From(pressure.New(cfg.Paths)),
-		progress.New(),
+		progress.New(s.Cluster),
 		spill.New(cfg.Paths, guarding.DB),
 		querylog.New(cfg.Paths),
 		routing.New(cfg.Paths, s.Namespace, s.Cluster, cfg.Routers),

@@ -10,6 +10,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
@@ -42,14 +43,14 @@ func (b *backlog) observe(n int64, now time.Time) {
 func (b *backlog) isShrinking(now time.Time) bool { return now.Sub(b.advanced) < window }
 
 // New returns the component that reports whether a replica is catching up.
-func New() component.Registration {
-	return component.Registration{Name: "progress", Component: watcher{}}
+func New(cluster string) component.Registration {
+	return component.Registration{Name: "progress", Component: watcher{cluster}}
 }
 
-type watcher struct{}
+type watcher struct{ cluster string }
 
 // Run implements component.Component.
-func (watcher) Run(ctx context.Context, env component.Env) error {
+func (w watcher) Run(ctx context.Context, env component.Env) error {
 	defer env.Report(func(r *server.Reports) { r.CatchingUp = false })
 	var b backlog
 	var process string
@@ -58,7 +59,7 @@ func (watcher) Run(ctx context.Context, env component.Env) error {
 		if id := snapshot.GetServer().GetStartId(); id != "" && id != process {
 			b, process = backlog{}, id
 		}
-		if n, known := lacking(ctx, env, snapshot); known {
+		if n, known := w.lacking(ctx, env, snapshot); known {
 			b.observe(n, time.Now())
 		}
 		env.Report(func(r *server.Reports) { r.CatchingUp = b.isShrinking(time.Now()) })
@@ -70,8 +71,9 @@ func (watcher) Run(ctx context.Context, env component.Env) error {
 	}
 }
 
-// lacking returns how many transactions a replica must still receive to join the in-sync set.
-func lacking(ctx context.Context, env component.Env, s *wire.Snapshot) (n int64, known bool) {
+// lacking returns how many transactions a replica must still receive to join the in-sync set, or a read replica must
+// still apply to serve.
+func (w watcher) lacking(ctx context.Context, env component.Env, s *wire.Snapshot) (n int64, known bool) {
 	if s.GetServer() == nil || s.GetMarker().GetSource() == "" || s.GetMarker().GetAcking() && s.GetReady() {
 		return 0, false
 	}
@@ -82,5 +84,8 @@ func lacking(ctx context.Context, env component.Env, s *wire.Snapshot) (n int64,
 	source, errSource := gtid.Parse(reply.GetGtid().GetExecuted())
 	own, errOwn := gtid.Parse(s.GetGtid().GetExecuted())
 	received, errReceived := gtid.Parse(s.GetGtid().GetReceived())
-	return source.Subtract(own.Union(received)).Count(), errors.Join(errSource, errOwn, errReceived) == nil
+	if !naming.IsReadReplica(w.cluster, s.GetInstance()) {
+		own = own.Union(received)
+	}
+	return source.Subtract(own).Count(), errors.Join(errSource, errOwn, errReceived) == nil
 }

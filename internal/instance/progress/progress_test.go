@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // lastProgress returns the last second of an hour at which sample reports progress.
@@ -62,7 +63,16 @@ func TestOnlyAShrinkingBacklogAdvances(t *testing.T) {
 }
 
 func TestReplicaThatGainsOnItsSourceReportsProgress(t *testing.T) {
-	for speed, want := range map[int]bool{9: false, 11: true} {
+	for _, c := range []struct {
+		instance          string
+		receives, applies int // transactions per second; the source commits ten
+		want              bool
+	}{
+		{"db-1", 9, 9, false},
+		{"db-1", 11, 1, true},
+		{naming.ReadReplica("db", 0), 1000, 11, true},
+		{naming.ReadReplica("db", 0), 11, 9, false},
+	} {
 		synctest.Test(t, func(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), time.Hour)
 			defer cancel()
@@ -70,10 +80,13 @@ func TestReplicaThatGainsOnItsSourceReportsProgress(t *testing.T) {
 			set := func(first, perSecond int) string {
 				return fmt.Sprint("00000000-0000-0000-0000-000000000001:1-", first+perSecond*int(time.Since(began).Seconds()))
 			}
-			err := watcher{}.Run(ctx, component.Env{
+			err := watcher{"db"}.Run(ctx, component.Env{
 				Report: hub.Report,
 				Latest: func() (*wire.Snapshot, <-chan struct{}) {
-					s := &wire.Snapshot{Server: &wire.Server{}, Marker: &wire.Marker{Source: "db-0"}, Gtid: &wire.GTIDs{Received: set(2, speed)}}
+					s := &wire.Snapshot{
+						Instance: c.instance, Server: &wire.Server{}, Marker: &wire.Marker{Source: "db-0"},
+						Gtid: &wire.GTIDs{Received: set(2, c.receives), Executed: set(2, c.applies)},
+					}
 					hub.Publish(s)
 					advancing = s.GetAdvancing()
 					return hub.Latest()
@@ -82,8 +95,8 @@ func TestReplicaThatGainsOnItsSourceReportsProgress(t *testing.T) {
 					return &wire.AskReply{Gtid: &wire.GTIDs{Executed: set(9000, 10)}}, nil
 				},
 			})
-			if err != nil || advancing != want {
-				t.Errorf("at %d tenths of the source's speed, advancing = %t: %v", speed, advancing, err)
+			if err != nil || advancing != c.want {
+				t.Errorf("%+v: advancing = %t: %v", c, advancing, err)
 			}
 		})
 	}
