@@ -31,6 +31,7 @@ const (
 	causeReplica = "a replica has no room for its temporary files; split the statement, or give the pods a larger volume tmp"
 	causeTables  = "its temporary tables would fill the data volume; change the query, or increase spec.storage.size"
 	causeBinlog  = "its transaction would not fit on the data volume; split it, or increase spec.storage.size"
+	causeGrowth  = "it added temporary data while other work had nearly filled the disk; try it again"
 )
 
 // quota is the use of one disk by temporary data. Above room the largest sessions are killed. They keep their files
@@ -49,10 +50,12 @@ func filesQuota(space volume.Space, used int64, onNode bool) quota { //nolint:re
 	return q
 }
 
-// tablesQuota keeps temporary tables from causing an early purge, unless that takes most of the free space.
+// tablesQuota keeps temporary tables from causing an early purge, unless that takes most of the free space. That
+// reserve also keeps the disk from filling, so other sessions can use the whole margin while a killed one ends.
 func tablesQuota(space volume.Space, used int64) quota {
 	free := space.Free + used
-	return quotaOf(free-min(space.Size/100*purgePercent, purgeBytes, free/2), used)
+	usable := free - min(space.Size/100*purgePercent, purgeBytes, free/2)
+	return quota{used: used, room: quotaOf(usable, used).room, limit: usable}
 }
 
 func quotaOf(usable, used int64) quota {
@@ -132,7 +135,7 @@ func victims(now, before sample) map[int64]string {
 	choose := func(cause string, q, previous quota, size func(session) int64) {
 		ids := q.largest(now.sessions, size)
 		if len(ids) == 0 && q.used > q.limit && previous.used > previous.room {
-			ids = growing(now.sessions, before.sessions, size, q.used-previous.used)
+			ids, cause = growing(now.sessions, before.sessions, size, q.used-previous.used), causeGrowth
 		}
 		for _, id := range ids {
 			chosen[id] = cause

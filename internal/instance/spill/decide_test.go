@@ -133,3 +133,17 @@ func TestLongAlterIsNotBlamedForTheFilesOfOthers(t *testing.T) {
 		}
 	}
 }
+
+func TestSmallTableFitsWhileAKilledSessionEnds(t *testing.T) {
+	with := func(small int64) sample {
+		s, used := holding(252, small), (252+small)*miB
+		s.files, s.tables = quota{}, tablesQuota(volume.Space{Size: giB, Free: 418*miB - used}, used)
+		s.sessions[0].command = killed
+		return s
+	}
+	for small, want := range map[int64]string{36: "", 80: causeGrowth} {
+		if got := victims(with(small), with(0))[2]; got != want {
+			t.Errorf("a table of %d MiB is killed because %q, want %q", small, got, want)
+		}
+	}
+}
