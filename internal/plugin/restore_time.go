@@ -30,7 +30,7 @@ func restoreTime(c *mysqlv1.MySQLCluster, others []mysqlv1.MySQLCluster, backups
 	full := backups.RestoreBase(c)
 	last := lastMeasured(c, others, full)
 	if last.BackupMilliseconds == 0 {
-		return "unknown until a drill has run (spec.backup.verifySchedule)"
+		return "unknown until a drill (spec.backup.verifySchedule) or a restore has run"
 	}
 	transactions := c.Status.Backup.TransactionsSinceFullBackup
 	replay, known := last.replayTime(transactions)

@@ -120,7 +120,7 @@ func stepInProgress(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	case ha.Step == "" || c.Status.ImportStep() == mysqlv1.ImportCopying:
 		return nil
 	case r != nil && !ha.Bootstrapped:
-		return []string{"Restore: " + restoreProgress(r) + "."}
+		return []string{"Restore: " + strings.TrimSuffix(restoreProgress(r), ".") + "."}
 	default:
 		return []string{"Step in progress: " + stepName(ha) + deadline(ha.StepDeadline, now)}
 	}

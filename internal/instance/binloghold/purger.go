@@ -216,7 +216,7 @@ func (p *purger) report(log logr.Logger, victims []victim) {
 			log.Info("Purged a binlog", "file", one.name)
 		default:
 			p.forced.Inc()
-			log.Error(nil, "Purged a binlog that is still needed, because the volume is nearly full", "file", one.name, "neededBy", one.neededBy)
+			log.Error(nil, "Purged a binlog that may still be needed, because the volume is nearly full", "file", one.name, "neededBy", one.neededBy)
 		}
 	}
 }
