@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os/exec"
 	goruntime "runtime"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,7 +26,6 @@ import (
 	mysqlv1alpha1 "github.com/keelson-dev/mysql-operator/api/v1alpha1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
-	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
 const (
@@ -56,6 +56,11 @@ func upgradeTo(release string) []olmStep {
 			restartsNothing(t, c, a, func() { upgrades(t, c, release) })
 		}},
 		{"the new operator creates the objects that are not in its bundle", installsUnbundledObjects},
+	}
+	if upgrade := steps[0].do; release == version.Releases()[0].Version {
+		steps[0].do = func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+			besideOtherClusters(t, func() { upgrade(t, c, a) })
+		}
 	}
 	if release == "0.3.0" {
 		steps = append(steps, olmStep{"a database waits for the restart, and says so", databaseNeedsRestart})
@@ -101,21 +106,22 @@ func TestOLM(t *testing.T) {
 	now := ready(t, c, 4*time.Minute)
 	a := application(t, c)
 
-	var steps []olmStep
-	var previous, current recoveryPoint
+	var steps, restores []olmStep
+	var current recoveryPoint
 	for _, release := range version.Releases() {
 		if release.Version == oldestRelease {
 			break
 		}
-		if release.Version == version.Releases()[1].Version {
-			steps = append([]olmStep{{"the previous release backs up and archives", previous.record}}, steps...)
+		if release.Version != newest.Version {
+			point := &recoveryPoint{afterBackup: true}
+			steps = append([]olmStep{{release.Version + ": it backs up and archives", point.record}}, steps...)
+			restores = append(restores, olmStep{"it is restored from the backup and archive of " + release.Version, point.restore})
 		}
 		steps = append(upgradeTo(release.Version), steps...)
 	}
-	for _, step := range append(steps, []olmStep{
-		{"the upgraded cluster continues the archive", current.record},
-		{"it is restored to a time after the upgrade", current.restore},
-		{"it is restored to a time before the upgrade", previous.restore},
+	steps = append(steps, olmStep{"the upgraded cluster continues the archive", current.record},
+		olmStep{"it is restored to a time after the upgrade", current.restore})
+	for _, step := range slices.Concat(steps, restores, []olmStep{
 		{"it is given a user", func(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 			restartsNothing(t, c, a, func() { givenAUser(t, c) })
 		}},
@@ -136,24 +142,11 @@ func TestOLM(t *testing.T) {
 		}},
 		{"the reinstalled operator replaces a lost primary", primaryKilled},
 		{"make deploy and OLM take over from each other", plain},
-	}...) {
+	}) {
 		if !t.Run(step.name, func(t *testing.T) { step.do(t, now, a) }) {
 			return // each step depends on the previous one
 		}
 		now = read(t, now)
-	}
-}
-
-// restartsNothing fails the test if a pod, container or mysqld restarts while during runs, or if a write is lost.
-func restartsNothing(t *testing.T, c *mysqlv1.MySQLCluster, a app, during func()) {
-	t.Helper()
-	before, err := restarts(t.Context(), c)
-	must(t, err)
-	a.underLoad(t, during)
-	after, err := restarts(t.Context(), c)
-	must(t, err)
-	if before != after {
-		t.Errorf("the instances were\n%s\nand are\n%s", before, after)
 	}
 }
 
@@ -211,38 +204,6 @@ func databaseNeedsRestart(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	database.Spec.MySQLClusterRef.Name = c.Name
 	must(t, env.Create(t.Context(), database))
 	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonRestartRequired)
-}
-
-// recoveryPoint is a moment at which the clients were writing, and the digest of their table then.
-type recoveryPoint struct{ digest, moment string }
-
-// record enables backups under load, and waits until the archive covers a new moment.
-func (p *recoveryPoint) record(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	a.report(t, func(load *framework.Load) {
-		mergePatch(t, c.DeepCopy(), `{"spec":{"backup":{"volumeSize":"2Gi"}}}`)
-		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
-		becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
-		p.digest, p.moment = ledgerAtAMoment(t, a)
-		must(t, load.Flows(t.Context()))
-		moment, err := time.Parse(time.RFC3339Nano, p.moment)
-		must(t, err)
-		eventually(t, backupTimeout, func() error {
-			if until := read(t, c).Status.Backup.RecoverableTo; until == nil || !until.After(moment) {
-				return fmt.Errorf("the archive ends at %v, before %s", until, p.moment)
-			}
-			return nil
-		})
-	}, "-pause", thinkTime)
-}
-
-// restore restores the cluster in place to the moment.
-func (p *recoveryPoint) restore(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
-	if a.write(t, digestLedger) == p.digest {
-		t.Fatal("nothing was written after the target, so a restore would prove nothing")
-	}
-	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: p.moment}), mysqlv1.OperationCompleted, "")
-	a.expect(t, digestLedger, p.digest)
-	equalSets(t, ready(t, c, backupTimeout))
 }
 
 // blocksUpgradeDuringBootstrap verifies that Upgradeable is False while a cluster is bootstrapping. The condition stays
