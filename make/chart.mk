@@ -25,6 +25,13 @@ lint-chart: render $(TOOL_helm) ## Lint the chart, and compare its output with t
 	$(TOOL_helm) template mysql-operator $(CHART) --namespace mysql-operator-system > _output/chart/rendered.yaml
 	go run ./hack/chart compare _output/deploy/install.yaml _output/chart/rendered.yaml
 
+PREVIOUS_CHART := $(ROOT)/_output/previous-chart
+
+.PHONY: previous-chart
+previous-chart:
+	@rm -rf $(PREVIOUS_CHART) && mkdir -p $(PREVIOUS_CHART)
+	git archive '$(patsubst $(PREVIOUS)=%,%,$(filter $(PREVIOUS)=%,$(RELEASED))):$(CHART)' | tar -x -C $(PREVIOUS_CHART)
+
 .PHONY: chart-package
 chart-package: $(TOOL_helm) ## Package the chart into dist/release.
 	@mkdir -p $(RELEASE_DIR)

@@ -61,7 +61,7 @@ e2e-platforms: ## Test the restore of a namespace, a full node and a blocked res
 e2e-integrations: $(TOOL_cert-manager) $(TOOL_velero) ## Renew a certificate with cert-manager, and restore a namespace with Velero.
 e2e-router: ## Test the router.
 e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
-e2e-upgrade: needs-micromamba ## Change the version of MySQL and of the operator; needs micromamba.
+e2e-upgrade: needs-micromamba $(TOOL_helm) previous-chart ## Change the version of MySQL and of the operator; needs micromamba.
 e2e-rollback: needs-micromamba ## Undo upgrades of MySQL; needs micromamba.
 e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a WordPress site, and refuse MariaDB; needs micromamba.
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
@@ -93,6 +93,8 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 e2e-upgrade e2e-rollback e2e-import e2e-sites e2e-heavy-migrations: export LOAD_MYSQL_VERSIONS = 1
 e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
+e2e-upgrade: export E2E_HELM = $(TOOL_helm)
+e2e-upgrade: export E2E_PREVIOUS_CHART = $(PREVIOUS_CHART)
 e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
 e2e-integrations: export E2E_VELERO = $(TOOL_velero)
 e2e-import e2e-router e2e-platforms e2e-integrations e2e-heavy-faults bench-router bench-requests bench-autopilot: export LOAD_ROUTER = 1
