@@ -17,7 +17,7 @@ import (
 
 const helmRelease = "mysql-operator"
 
-// The test follows the manual's steps for a downgrade, after this release has restarted the instances and backed them up.
+// The test follows the manual's downgrade steps, after this release has restarted and backed up the instances.
 func TestUpgradeOfTheChartIsRolledBack(t *testing.T) {
 	chart, helm := os.Getenv("E2E_PREVIOUS_CHART"), integration(os.Getenv("E2E_HELM"))
 	images := operatorImages{previous: os.Getenv("E2E_PREVIOUS_IMAGE")}
