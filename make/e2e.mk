@@ -182,7 +182,7 @@ bench-switchover: ## Measure the write gap and the steps of a switchover (RUNS=�
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestSwitchover$$" ./test/bench)
 
 .PHONY: bench-rollout
-bench-rollout: ## Measure the write gap and the duration of a rolling restart, against a plain StatefulSet (RUNS=…).
+bench-rollout: ## Measure the write gap and the duration of a rolling restart, against a switchover (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRollout$$" ./test/bench)
 
 .PHONY: bench-router
