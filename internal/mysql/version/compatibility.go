@@ -54,7 +54,7 @@ func Releases() []Release {
 	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
 	return []Release{
 		{
-			Version: "0.5.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.4.0", EvidenceNone}},
+			Version: "0.5.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.4.0", EvidenceRun}},
 			MySQL: []Tried{{"9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone}},
 		},
 		{

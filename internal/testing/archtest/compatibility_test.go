@@ -29,7 +29,7 @@ const platforms = `
 | cgroup v1 | **tested** |
 | cgroup v2 on Linux 6.1 in QEMU: the instance manager and mysqld, without Kubernetes | **tested** |
 | cgroup v2: the failover after an OOM kill of the whole container | imitated |
-| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, upgrades from 0.2.0 to 0.3.0 to 0.4.0, removal and reinstallation under load | **tested** |
+| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, each upgrade from 0.2.0 to 0.5.0, removal and reinstallation under load | **tested** |
 | OLM v1 | *not tested* |
 | Helm 4.3: installation of 0.4.0, and the upgrade to 0.5.0 and its rollback under load | **tested** |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |
