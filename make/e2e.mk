@@ -97,7 +97,7 @@ e2e-upgrade: export E2E_HELM = $(TOOL_helm)
 e2e-upgrade: export E2E_PREVIOUS_CHART = $(PREVIOUS_CHART)
 e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
 e2e-integrations: export E2E_VELERO = $(TOOL_velero)
-e2e-import e2e-router e2e-platforms e2e-integrations e2e-heavy-faults bench-router bench-requests bench-autopilot: export LOAD_ROUTER = 1
+e2e-import e2e-router e2e-platforms e2e-integrations e2e-heavy-faults bench-router bench-requests: export LOAD_ROUTER = 1
 e2e-access: export LOAD_TOOLKIT = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
@@ -197,13 +197,13 @@ bench-requests: ## Count the requests that a switchover fails, with and without 
 bench-warmup: ## Measure the read latency before and after a rolling update (RUNS=…); needs sysbench.
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestReadsAfterUpdate$$" ./test/bench)
 
-# AUTOPILOT_SECONDS is the length of the changing load. AUTOPILOT_RUNS replaces RUNS for the other two measurements.
+# AUTOPILOT_SECONDS is the length of the changing load. AUTOPILOT_RUNS replaces RUNS for the commits.
 AUTOPILOT_SECONDS ?= 300
 AUTOPILOT_RUNS ?= 2
 
 .PHONY: bench-autopilot
-bench-autopilot: ## Measure the autopilot against fixed sizes, commits with read replicas, and a drain with the router.
-	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit|RouterDrain)$$" ./test/bench)
+bench-autopilot: ## Measure the autopilot against fixed sizes, and commits with read replicas.
+	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit)$$" ./test/bench)
 
 .PHONY: bench-commit
 bench-commit: ## Measure commit latency and throughput, against other replication modes and the settings of 0.4.0 (RUNS=…, PEER_RUNS=…).
