@@ -42,7 +42,7 @@ func importCommand(open opener) *cobra.Command {
 With --host, the command creates the MySQLCluster and waits until the operator has checked the source. --follow then
 lets the operator copy, follow and verify it. The source keeps accepting writes until "kubectl mysql cutover".
 Interrupting the command does not stop the import.`,
-		Example: `  kubectl mysql import my-cluster --host db.example.com --secret legacy --version 8.4 --storage 50Gi
+		Example: `  kubectl mysql import my-cluster --host db.example.com --secret legacy --version 8.4.6 --storage 50Gi
   kubectl mysql import my-cluster --follow --watch
   kubectl mysql import my-cluster --way-back > way-back.sql`,
 		Args:              cobra.ExactArgs(1),

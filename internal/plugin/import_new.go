@@ -33,7 +33,7 @@ func (o *newImport) flags() *pflag.FlagSet {
 	flags.StringVar(&o.source.Host, "host", "", "Create the cluster, and check the server at this host name or IP address.")
 	flags.Int32Var(&o.source.Port, "port", 0, "The port of the source. The default is 3306.")
 	flags.StringVar(&o.source.SecretRef.Name, "secret", "", "The Secret with the keys username and password of an account on the source.")
-	flags.StringVar(&o.version, "version", "", "The MySQL version of the new cluster.")
+	flags.StringVar(&o.version, "version", "", "The MySQL version of the new cluster, such as 8.4.6.")
 	flags.StringVar(&o.storage, "storage", "", "The size of each volume, such as 50Gi.")
 	flags.Int32Var(&o.replicas, "replicas", mysqlv1.DefaultReplicas, "The number of instances.")
 	flags.StringVar(&o.initDB.Database, "database", "", "The database in the Secret NAME-app. The default is app.")

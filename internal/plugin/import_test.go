@@ -24,7 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/golden"
 )
 
-const createImportLine = "import new --host db.example.com --secret legacy --version 8.4 --storage 50Gi"
+const createImportLine = "import new --host db.example.com --secret legacy --version 8.4.6 --storage 50Gi"
 
 // importChange is one update of a cluster by the operator.
 type importChange func(*mysqlv1.MySQLCluster)

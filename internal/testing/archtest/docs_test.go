@@ -13,6 +13,8 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/controller-runtime/pkg/log/zap"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 var (
@@ -95,6 +97,17 @@ func TestPluginCommandsAreDocumented(t *testing.T) {
 	for _, use := range sourceMatches(t, "internal/plugin", `\bUse: +"([a-z-]+)[ "]`) {
 		if use != "kubectl-mysql" && !regexp.MustCompile("(?m)^\\| \\[[^|]*[` ]"+use+"[ `]").MatchString(text) {
 			t.Errorf("the table of commands in %s lacks %s", page, use)
+		}
+	}
+}
+
+func TestPluginExamplesNameFullVersions(t *testing.T) {
+	example := regexp.MustCompile(`kubectl mysql .*--version[= ](\S+)`)
+	for _, name := range append(files(t, "*.md"), sourceFiles(t, "internal/plugin")...) {
+		for _, match := range example.FindAllStringSubmatch(string(read(t, name)), -1) {
+			if _, err := version.ParseMySQL(match[1]); err != nil {
+				t.Errorf("%s has an example that the API server rejects: %v", name, err)
+			}
 		}
 	}
 }
