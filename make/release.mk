@@ -15,7 +15,7 @@ RELEASE_RESULTS ?= $(KEELSON_CACHE)/release-check/$(VERSION)
 
 .PHONY: release-check
 release-check: ## Run every end-to-end group, test-olm and both soak tests, except those that have passed (AGAIN="e2e-backup …").
-	DEVCLUSTER_NAME=release AGAIN='$(AGAIN)' SHARE='$(SHARE)' hack/release-check '$(RELEASE_RESULTS)' $(RELEASE_CHECKS)
+	AGAIN='$(AGAIN)' SHARE='$(SHARE)' hack/release-check '$(RELEASE_RESULTS)' $(RELEASE_CHECKS)
 
 .PHONY: release-artifacts
 release-artifacts: images-operator ## Build the release files in dist/release: manifests, chart, plugin, image digests and checksums.

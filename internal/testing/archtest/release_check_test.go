@@ -11,7 +11,7 @@ import (
 )
 
 func TestReleaseCheckRepeatsOnlyWhatHasNotPassed(t *testing.T) {
-	const makefile = "cluster-down:\na b:\n\t@printf $@ >> $(RAN); test $@ != '$(BROKEN)'\n"
+	const makefile = "cluster-down:\na b:\n\t@printf $@ >> $(RAN); $(ALSO) test $@ != '$(BROKEN)'\n"
 	checkout, results := t.TempDir(), t.TempDir()
 	for name, content := range map[string][]byte{"Makefile": []byte(makefile), "release-check": read(t, "hack/release-check")} {
 		if err := os.WriteFile(filepath.Join(checkout, name), content, 0o600); err != nil {
@@ -29,10 +29,14 @@ func TestReleaseCheckRepeatsOnlyWhatHasNotPassed(t *testing.T) {
 		{"AGAIN=c", "", "choose among: a b", false},
 		{"AGAIN='a b' SHARE=2/2", "b", `b \| passed`, true},
 		{"", "a", `a \| passed`, true},
+		{"E2E_KUBECONFIG=other", "", "unset it", false},
+		{"AGAIN=a ALSO='echo === SKIP: TestA;'", "a", `a \| failed`, false},
+		{"export SCRIPT=$$; ALSO='kill $(SCRIPT);' exec env", "a", `a \| interrupted`, false},
+		{"", "a", `a \| passed`, true},
 	} {
 		record := filepath.Join(t.TempDir(), "ran")
 		cmd := exec.CommandContext(t.Context(), "bash", "-c", step.prefix+` RAN="$1" bash release-check "$0" a b`, results, record)
-		cmd.Dir = checkout
+		cmd.Dir, cmd.Env = checkout, append(os.Environ(), "E2E_KUBECONFIG=")
 		out, err := cmd.CombinedOutput()
 		ran, _ := os.ReadFile(record) // it does not exist if nothing has run
 		if (err == nil) != step.passes || string(ran) != step.ran || !regexp.MustCompile(step.output).Match(out) {
