@@ -106,10 +106,16 @@ func hibernateAndWake(t *testing.T, c *mysqlv1.MySQLCluster, meanwhile func()) {
 	now := becomes(t, c, scalingTimeout, state{mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""})
 	t.Logf("hibernated after %s", time.Since(began).Round(time.Second))
 	must(t, framework.Is(now, mysqlv1.ConditionDegraded, metav1.ConditionFalse, ""))
-	if running, err := pods(t.Context(), c); err != nil || len(running) > 0 {
-		t.Errorf("%d pods are left: %v", len(running), err)
+	hasNoPods := func() {
+		t.Helper()
+		if running, err := pods(t.Context(), c); err != nil || len(running) > 0 {
+			t.Errorf("the hibernated cluster has %d pods: %v", len(running), err)
+		}
 	}
+	hasNoPods()
 	meanwhile()
+	hasNoPods()
+	must(t, framework.Is(read(t, c), mysqlv1.ConditionHibernated, metav1.ConditionTrue, ""))
 	began = time.Now()
 	mergePatch(t, c.DeepCopy(), `{"spec":{"hibernate":false}}`)
 	now = hasInstances(t, c, int(*before.Spec.Replicas))
