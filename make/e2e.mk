@@ -49,7 +49,7 @@ e2e: ## Run all groups of end-to-end tests; without E2E_KUBECONFIG, first test-s
 	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
 
 .PHONY: $(E2E_GROUPS)
-e2e-core: ## Run one short end-to-end test for each feature. Every group takes TESTS=….
+e2e-core: ## Run the short end-to-end tests that CI runs. Every group takes TESTS=….
 e2e-failover: ## Kill, freeze and disturb servers and clones under load.
 e2e-chaos: ## Inject network, disk and control plane faults under load.
 e2e-outages: ## Drain nodes, and lose nodes, pods and the operator.
