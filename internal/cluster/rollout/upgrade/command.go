@@ -110,29 +110,28 @@ func (v View) primary() Instance {
 }
 
 // LacksDonor describes an empty or broken instance with a newer version that no working instance has, or returns "". It
-// cannot be cloned, and the update would wait for it forever.
+// cannot be cloned, and the update would wait for it forever. A broken instance is described first, because an empty
+// one may have lost its data to a clone that was to repair the same error.
 func (v View) LacksDonor() string {
 	unknown := func(i Instance) bool { return i.Server == version.MySQL{} }
 	if !v.primary().Running || slices.ContainsFunc(v.Instances, unknown) {
 		return ""
 	}
+	var empty string
 	for _, i := range v.Instances {
 		donor := func(o Instance) bool { return !o.needsClone() && o.Server.CloneGroup() == i.Server.CloneGroup() }
-		if i.needsClone() && i.Server.Compare(v.Data) > 0 && !slices.ContainsFunc(v.Instances, donor) {
-			return i.whyNoDonor()
+		switch {
+		case !i.needsClone() || i.Server.Compare(v.Data) <= 0 || slices.ContainsFunc(v.Instances, donor):
+		case !i.Provisioning:
+			return i.Name + " cannot replicate with MySQL " + i.Server.String() + ": " + i.Broken
+		case empty == "":
+			empty = i.Name + " has no data, and no other instance has MySQL " + i.Server.String() + " to clone it from"
 		}
 	}
-	return ""
+	return empty
 }
 
 func (i Instance) needsClone() bool { return i.Provisioning || i.Broken != "" }
-
-func (i Instance) whyNoDonor() string {
-	if i.Provisioning {
-		return i.Name + " has no data, and no other instance has MySQL " + i.Server.String() + " to clone it from"
-	}
-	return i.Name + " cannot replicate with MySQL " + i.Server.String() + ": " + i.Broken
-}
 
 // Floor returns the version whose data every later image must be able to use. It is that of the last running primary.
 // A single instance has no donor, so its data counts from the moment when a newer mysqld may have touched it.

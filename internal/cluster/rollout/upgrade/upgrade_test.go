@@ -98,6 +98,7 @@ func TestLacksDonorOnlyIfNoInstanceOfTheNewVersionWorks(t *testing.T) {
 		"a broken canary":                     {v8032, broken(v84), running(v8032), cannot},
 		"all upgraded replicas are broken":    {v8032, broken(v84), broken(v84), cannot},
 		"one is broken and the other empty":   {v8032, broken(v84), Instance{Server: v84, Provisioning: true}, cannot},
+		"one is empty and the other broken":   {v8032, Instance{Server: v84, Provisioning: true}, broken(v84), cannot},
 		"another upgraded replica works":      {v8032, broken(v84), running(v84), ""},
 		"another replica is unreachable":      {v8032, broken(v84), Instance{}, ""},
 		"a broken replica of the old version": {v8032, broken(v8032), running(v84), ""},
