@@ -11,6 +11,7 @@ import (
 	"path"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
@@ -226,10 +227,26 @@ func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error
 
 // runStatements sends input to the mysql client, which stops at the first error.
 func (s session) runStatements(ctx context.Context, t shellTarget, input io.Reader, options []string) error {
-	in, failure := &trackedReader{reader: input}, &errorTail{}
+	// An exec session can stay open forever if its process exits while input is still on its way.
+	const exitTimeout = 3 * time.Second
+	stopped := errors.New("the client stopped at an error")
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	in, failure := &trackedReader{reader: input}, &errorTail{failed: make(chan struct{}, 1)}
+	go func() {
+		select {
+		case <-ctx.Done():
+		case <-failure.failed:
+			s.pause(ctx, exitTimeout)
+			cancel(stopped)
+		}
+	}()
 	err := s.Exec(ctx, s.flags, t.pod, Process{
 		Command: t.client(options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
 	})
+	if errors.Is(context.Cause(ctx), stopped) {
+		err = stopped
+	}
 	if remedy := failure.remedy(t); err != nil && remedy != "" {
 		return errors.New(remedy)
 	}

@@ -98,7 +98,13 @@ func (r *trackedReader) unfinished() error {
 }
 
 // errorTail keeps the end of the client's standard error.
-type errorTail struct{ text atomic.Pointer[string] }
+type errorTail struct {
+	text atomic.Pointer[string]
+	// failed, unless it is nil, receives a value when the client has reported an error.
+	failed chan struct{}
+}
+
+var clientError = regexp.MustCompile(`(?m)^ERROR (\d+|at line)`)
 
 // Write implements io.Writer.
 func (e *errorTail) Write(p []byte) (int, error) {
@@ -106,6 +112,12 @@ func (e *errorTail) Write(p []byte) (int, error) {
 	text := string(p)
 	if before := e.text.Load(); before != nil {
 		text = *before + text
+	}
+	if clientError.MatchString(text) {
+		select {
+		case e.failed <- struct{}{}:
+		default:
+		}
 	}
 	text = text[max(0, len(text)-limit):]
 	e.text.Store(&text)

@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"testing/iotest"
+	"testing/synctest"
+	"time"
 
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
@@ -102,6 +104,28 @@ func TestShellReportsIncompleteInput(t *testing.T) {
 			return nil
 		}}
 		mustContain(t, runTool(t, tool, healthy(), iotest.ErrReader(errors.New("disk failed")), "shell", "orders").reported, want)
+	}
+}
+
+func TestShellEndsASessionThatStaysOpenAfterAnError(t *testing.T) {
+	for printed, want := range map[string]string{
+		"ERROR 1227 (42000) at line 1: Access denied\n":   "add --skip-gtids",
+		"ERROR 1064 (42000) at line 9: Syntax error\n":    "the client stopped at an error",
+		"ERROR at line 2: Unknown command '\\x'.\n":       "the client stopped at an error",
+		"mysql: [Warning] This line reports no ERROR 1\n": "ran for an hour",
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			tool := Tool{Exec: func(ctx context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {
+				_, _ = io.WriteString(p.ErrOut, printed)
+				select {
+				case <-ctx.Done():
+					return ctx.Err()
+				case <-time.After(time.Hour):
+					return errors.New("ran for an hour")
+				}
+			}}
+			mustContain(t, runTool(t, tool, healthy(), strings.NewReader("DO 1"), "shell", "orders").reported, want)
+		})
 	}
 }
 

@@ -116,7 +116,9 @@ func importDump(t *testing.T, c *mysqlv1.MySQLCluster, p plugin) {
 		fmt.Fprintf(&dump, "INSERT INTO imported VALUES (%d, '%s');\n", id, strings.Repeat("x", 50000))
 	}
 	load := func(flags ...string) (string, error) {
-		cmd := exec.CommandContext(t.Context(), p.path,
+		ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
+		defer cancel()
+		cmd := exec.CommandContext(ctx, p.path,
 			append([]string{"shell", "--kubeconfig", os.Getenv("E2E_KUBECONFIG"), "-n", c.Namespace, c.Name}, flags...)...)
 		cmd.Stdin = strings.NewReader(dump.String())
 		out, err := cmd.CombinedOutput()
