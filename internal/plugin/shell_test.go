@@ -112,17 +112,15 @@ func TestShellEndsASessionThatStaysOpenAfterAnError(t *testing.T) {
 		"ERROR 1227 (42000) at line 1: Access denied\n":   "add --skip-gtids",
 		"ERROR 1064 (42000) at line 9: Syntax error\n":    "the client stopped at an error",
 		"ERROR at line 2: Unknown command '\\x'.\n":       "the client stopped at an error",
-		"mysql: [Warning] This line reports no ERROR 1\n": "ran for an hour",
+		"mysql: [Warning] This line reports no ERROR 1\n": "deadline exceeded",
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			tool := Tool{Exec: func(ctx context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {
 				_, _ = io.WriteString(p.ErrOut, printed)
-				select {
-				case <-ctx.Done():
-					return ctx.Err()
-				case <-time.After(time.Hour):
-					return errors.New("ran for an hour")
-				}
+				ctx, cancel := context.WithTimeout(ctx, time.Hour)
+				defer cancel()
+				<-ctx.Done()
+				return ctx.Err()
 			}}
 			mustContain(t, runTool(t, tool, healthy(), strings.NewReader("DO 1"), "shell", "orders").reported, want)
 		})
