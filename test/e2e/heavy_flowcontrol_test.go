@@ -33,7 +33,7 @@ func TestHeavyFlowControl(t *testing.T) {
 			{"the delay causes no failover", staysPrimaryWhileDelaying},
 			{"the delay ends without an operator", delayEndsWithoutOperator},
 			{"the delay ends after a replica is killed", delayEndsWithRestartedReplica},
-			{"a switchover drains the router and leaves no delay", switchoverEndsDelay},
+			{"a switchover drains the router and leaves no delay", switchoverEndsDelay(load)},
 			{"a failover leaves no delay", l.failoverEndsDelay},
 		} {
 			passed := t.Run(step.name, func(t *testing.T) {
@@ -90,23 +90,28 @@ func delayEndsWithRestartedReplica(t *testing.T, c *mysqlv1.MySQLCluster, _ func
 	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
 }
 
-// The request is repeated, because it is refused or aborted while the replicas apply DDL or a large transaction.
-func switchoverEndsDelay(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
-	began := metav1.Now()
-	eventually(t, 4*time.Minute, func() error {
-		if err := env.Promote(guarded(t), c, aReplica(c)); err != nil {
-			return err
-		}
-		eventually(t, heavyTimeout, func() error {
-			if ha := read(t, c).Status.HA; ha.Step != "" || !ha.Opened {
-				return fmt.Errorf("the switchover has not ended: %+v", ha)
+// The request is repeated, because it is refused or aborted while the replicas apply DDL or a large transaction. With
+// the default timeout, that is so nearly all the time.
+func switchoverEndsDelay(load *framework.Load) func(*testing.T, *mysqlv1.MySQLCluster, func()) {
+	return func(t *testing.T, c *mysqlv1.MySQLCluster, _ func()) {
+		changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) { s.Switchover.Timeout = &metav1.Duration{Duration: 15 * time.Second} })
+		began := metav1.Now()
+		eventually(t, 4*time.Minute, func() error {
+			must(t, load.Flows(guarded(t))) // an aborted switchover has closed all sessions, so there would be none to drain
+			if err := env.Promote(guarded(t), c, aReplica(c)); err != nil {
+				return err
 			}
-			return nil
+			eventually(t, heavyTimeout, func() error {
+				if ha := read(t, c).Status.HA; ha.Step != "" || !ha.Opened {
+					return fmt.Errorf("the switchover has not ended: %+v", ha)
+				}
+				return nil
+			})
+			return framework.Replaced(c, read(t, c))
 		})
-		return framework.Replaced(c, read(t, c))
-	})
-	expectDrain(t, c, began)
-	awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+		expectDrain(t, c, began)
+		awaitCommitDelay(t, c, c.Status.HA.Primary, noDelay)
+	}
 }
 
 // expectDrain checks that the former primary's last drain closed sessions. Long transactions may make it expire.
