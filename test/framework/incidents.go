@@ -29,7 +29,7 @@ const (
 	Failover     IncidentKind = "failover"
 )
 
-// Incident is an occurrence in a pod or a cluster. A failover has the same value each time that it is observed.
+// Incident is an occurrence in a pod or a cluster. It has the same value each time that its source is read.
 type Incident struct {
 	Kind             IncidentKind
 	Object, Evidence string
@@ -65,12 +65,15 @@ func probeRestarts(killings []corev1.Event) (found []Incident) {
 	return found
 }
 
+// outOfMemoryReport omits the rest of an instance's message, which changes while the same kill is reported.
+var outOfMemoryReport = regexp.MustCompile(`ran out of memory( at \S+ UTC)?`)
+
 func clusterIncidents(clusters []mysqlv1.MySQLCluster) (found []Incident) {
 	for _, c := range clusters {
 		for _, i := range c.Status.Instances {
 			// The reason OutOfMemory of Degraded is hidden while an instance is down.
-			if strings.Contains(i.Why, "ran out of memory") {
-				found = append(found, Incident{OOMKill, i.Name, i.Why})
+			if report := outOfMemoryReport.FindString(i.Why); report != "" {
+				found = append(found, Incident{OOMKill, i.Name, report})
 			}
 		}
 		for _, d := range c.Status.Decisions {
