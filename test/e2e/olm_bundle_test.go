@@ -73,7 +73,14 @@ func TestOLMBundles(t *testing.T) {
 func upgradeWaits(t *testing.T, next string, upgrade func(next string) (end func())) {
 	t.Helper()
 	eventually(t, 2*time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionTrue, time.Minute) })
-	c := create(t, namespace(t), "five_instances") // takes longer than OLM needs to unpack a bundle
+	// The cordon prolongs the bootstrap, which could otherwise end before OLM has unpacked the bundle.
+	var nodes corev1.NodeList
+	must(t, env.List(t.Context(), &nodes))
+	node := nodes.Items[0]
+	uncordon := cordon(t, node.Name)
+	c := manifest(t, namespace(t), "one_instance")
+	c.Spec.Placement.NodeSelector = map[string]string{corev1.LabelHostname: node.Labels[corev1.LabelHostname]}
+	must(t, env.Create(t.Context(), c))
 	eventually(t, time.Minute, func() error { return upgradeable(t.Context(), metav1.ConditionFalse, 0) })
 	end := upgrade(next)
 	eventually(t, olmTimeout, func() error {
@@ -83,6 +90,7 @@ func upgradeWaits(t *testing.T, next string, upgrade func(next string) (end func
 		}
 		return err
 	})
+	uncordon()
 	ready(t, c, 6*time.Minute)
 	end()
 	succeeds(t, csv(next))
