@@ -138,7 +138,9 @@ func siteSwitchover(c *mysqlv1.MySQLCluster) Running {
 // a standby that lacks nothing. That has no deadline, and may need an update or a restart to end.
 func isCatchingUp(s *mysqlv1.SitesStatus) bool {
 	roles := []mysqlv1.SiteRole{s.Role, s.PeerRole}
-	return slices.Contains(roles, mysqlv1.SiteForcing) || !slices.Contains(roles, mysqlv1.SiteClosing) && ptr.Deref(s.MissingTransactions, 0) > 0
+	// A primary site counts what its standby lacks, for example when it reopens after an abort.
+	isBehind := s.Role != mysqlv1.SitePrimary && ptr.Deref(s.MissingTransactions, 0) > 0
+	return slices.Contains(roles, mysqlv1.SiteForcing) || !slices.Contains(roles, mysqlv1.SiteClosing) && isBehind
 }
 
 func indexBuild(c *mysqlv1.MySQLCluster) Running {

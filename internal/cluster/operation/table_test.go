@@ -163,6 +163,7 @@ func TestOnlyABoundedTakeoverHoldsARestart(t *testing.T) {
 		{mysqlv1.SiteStandby, mysqlv1.SiteClosing, 9, true},
 		{mysqlv1.SiteStandby, mysqlv1.SiteStandby, 0, true},
 		{mysqlv1.SiteStandby, mysqlv1.SiteStandby, 9, false},
+		{mysqlv1.SitePrimary, mysqlv1.SiteStandby, 9, true},
 		{mysqlv1.SiteForcing, mysqlv1.SiteClosing, 9, false},
 		{mysqlv1.SiteStandby, mysqlv1.SiteForcing, 0, false},
 	} {

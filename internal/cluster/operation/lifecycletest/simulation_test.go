@@ -104,6 +104,12 @@ func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 			t.Errorf("seed %d, in which %s: %v", n, fault, w.err)
 		}
 	}
+	for _, n := range []uint64{20761, 37798} {
+		w := newConnectedWorld(n, "")
+		if play(w, func(overlap) {}); w.err != nil {
+			t.Errorf("seed %d, in which a site reopens after an aborted switchover: %v", n, w.err)
+		}
+	}
 }
 
 func TestSimulationFindsPlantedBugs(t *testing.T) {
