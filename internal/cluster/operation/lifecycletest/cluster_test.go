@@ -308,6 +308,8 @@ func (w *world) reconcilePods() {
 		i := w.member(step.Instance)
 		w.notef("%s: %s of its pod", i.name, step.Action)
 		w.approved = w.approved || step.Action == rollout.ActionRestart && i == w.primary() && view.Update.Strategy.Manual
+		// A scale-out does not withdraw the approval of an upgrade whose only instance is already restarting.
+		w.approved = w.approved || view.Update.Progress.Requested && w.count() == 1 && w.cluster.Spec.Version > w.cluster.Status.MySQL.Version
 		if w.runs(i) && w.inSync(i) {
 			w.disturb(i, "a restart")
 		}
