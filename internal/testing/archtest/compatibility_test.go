@@ -23,7 +23,7 @@ const platforms = `
 | Component | Status |
 |---|---|
 | MySQL 9.7 from Debian, with all end-to-end tests | **tested** |
-| MySQL 8.0 and 8.4 from conda-forge, with the core end-to-end tests and those of upgrades | **tested** |
+| MySQL 8.0 and 8.4 from conda-forge, with the end-to-end tests of upgrades, and on 0.4.0 also with the core tests | **tested** |
 | The official MySQL image. The operator needs only mysqld, mysql, mysqldump, sh and cat on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
