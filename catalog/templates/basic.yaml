@@ -38,6 +38,9 @@ entries:
   - name: keelson-mysql-operator.v0.4.0
     replaces: keelson-mysql-operator.v0.3.0
     skipRange: '>=0.3.0 <0.4.0'
+  - name: keelson-mysql-operator.v0.5.0
+    replaces: keelson-mysql-operator.v0.4.0
+    skipRange: '>=0.4.0 <0.5.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: stable-v0
@@ -52,6 +55,9 @@ entries:
   - name: keelson-mysql-operator.v0.4.0
     replaces: keelson-mysql-operator.v0.3.0
     skipRange: '>=0.3.0 <0.4.0'
+  - name: keelson-mysql-operator.v0.5.0
+    replaces: keelson-mysql-operator.v0.4.0
+    skipRange: '>=0.4.0 <0.5.0'
 - schema: olm.deprecations
   package: keelson-mysql-operator
   entries:
