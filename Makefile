@@ -17,7 +17,7 @@ export CGO_ENABLED := 0
 export GOFLAGS := $(filter-out -trimpath -vet=off,$(shell PATH='$(PATH)' go env GOFLAGS 2>/dev/null)) -trimpath -vet=off
 
 # VERSION is the release version of the images, the manifests and the binaries.
-VERSION ?= 0.5.0
+VERSION ?= 0.6.0
 # make/images.mk holds all names of images.
 include make/images.mk
 # IMG is the operator's image.

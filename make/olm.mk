@@ -79,7 +79,7 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	$(MAKE) --no-print-directory catalog
 
 # The releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
-RELEASED := 0.1.0=24601ab 0.2.0=1bd0e48 0.3.0=2a4b9bfa 0.4.0=7da5ed8d 0.5.0=52a59de2
+RELEASED := 0.1.0=24601ab 0.2.0=1bd0e48 0.3.0=2a4b9bfa 0.4.0=7da5ed8d 0.5.0=6b275e84
 
 .PHONY: images-released
 images-released: $(foreach release,$(RELEASED),$(IMAGE_DIR)/mysql-operator-$(firstword $(subst =, ,$(release))).tar) ## Build the operator images of earlier releases from their commits.

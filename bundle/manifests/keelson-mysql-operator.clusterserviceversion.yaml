@@ -167,7 +167,7 @@ metadata:
     capabilities: Auto Pilot
     categories: Database
     certified: "false"
-    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.5.0
+    containerImage: ghcr.io/keelson-dev/mysql-operator:v0.6.0
     createdAt: "2026-12-26T00:00:00Z"
     description: Replicated MySQL on Kubernetes that loses no acknowledged write when
       the primary is lost.
@@ -203,7 +203,7 @@ metadata:
     operatorframework.io/arch.amd64: supported
     operatorframework.io/arch.arm64: supported
     operatorframework.io/os.linux: supported
-  name: keelson-mysql-operator.v0.5.0
+  name: keelson-mysql-operator.v0.6.0
 spec:
   apiservicedefinitions: {}
   customresourcedefinitions:
@@ -1845,7 +1845,7 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.namespace
-                image: ghcr.io/keelson-dev/mysql-operator:v0.5.0
+                image: ghcr.io/keelson-dev/mysql-operator:v0.6.0
                 livenessProbe:
                   httpGet:
                     path: /healthz
@@ -1948,13 +1948,13 @@ spec:
     name: Keelson
     url: https://github.com/keelson-dev
   relatedImages:
-  - image: ghcr.io/keelson-dev/mysql-operator:v0.5.0
+  - image: ghcr.io/keelson-dev/mysql-operator:v0.6.0
     name: manager
   - image: docker.io/library/mysql:9.7.4
     name: mysql-9-7-4
   - image: docker.io/library/haproxy:3.2
     name: haproxy
-  version: 0.5.0
+  version: 0.6.0
   webhookdefinitions:
   - admissionReviewVersions:
     - v1

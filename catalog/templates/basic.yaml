@@ -24,6 +24,9 @@ entries:
   - name: keelson-mysql-operator.v0.5.0
     replaces: keelson-mysql-operator.v0.4.0
     skipRange: '>=0.4.0 <0.5.0'
+  - name: keelson-mysql-operator.v0.6.0
+    replaces: keelson-mysql-operator.v0.5.0
+    skipRange: '>=0.5.0 <0.6.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: fast-v0
@@ -76,3 +79,5 @@ entries:
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.4.0
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.5.0
+- schema: olm.bundle
+  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.6.0

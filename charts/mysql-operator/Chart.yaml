@@ -2,8 +2,8 @@ apiVersion: v2
 name: mysql-operator
 description: Replicated MySQL that keeps every acknowledged write
 type: application
-version: 0.5.0
-appVersion: v0.5.0
+version: 0.6.0
+appVersion: v0.6.0
 kubeVersion: ">=1.30.0-0"
 home: https://github.com/keelson-dev/mysql-operator
 sources:

@@ -3,4 +3,4 @@ resources:
 images:
 - name: controller
   newName: ghcr.io/keelson-dev/mysql-operator
-  newTag: v0.5.0
+  newTag: v0.6.0

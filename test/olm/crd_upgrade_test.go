@@ -21,7 +21,7 @@ import (
 
 const (
 	// previousCRDs is the release from which OLM v1 upgrades to this one.
-	previousCRDs = "bundles/0.4.0/manifests/mysql.keelson.dev_*.yaml"
+	previousCRDs = "bundles/0.5.0/manifests/mysql.keelson.dev_*.yaml"
 	acceptedFile = "crd_upgrade_accepted.txt"
 )
 

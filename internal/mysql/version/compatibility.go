@@ -54,6 +54,10 @@ func Releases() []Release {
 	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
 	with80 := slices.Concat(mysql, []Tried{{"8.0.32", EvidenceRun}, {"later 8.0.x", EvidenceNone}})
 	return []Release{
+		{
+			Version: "0.6.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.5.0", EvidenceNone}},
+			MySQL: []Tried{{"9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone}},
+		},
 		{Version: "0.5.0", Kubernetes: kubernetes, MySQL: with80, Replaces: []Edge{{"0.4.0", EvidenceRun}}},
 		{Version: "0.4.0", Kubernetes: kubernetes, MySQL: with80, Replaces: []Edge{{"0.3.0", EvidenceRun}}},
 		{
