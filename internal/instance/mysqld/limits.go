@@ -8,6 +8,7 @@ import (
 	"golang.org/x/sys/unix"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/support/linux"
@@ -23,7 +24,7 @@ func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, decla
 		memory = min(settings.Memory, cmp.Or(enforced, settings.Memory))
 	}
 	return mycnf.Input{
-		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p),
+		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p), TmpSize: tmpSize(p),
 		Unenforced: enforced == 0, Headroom: max(0, enforced-memory), Shortage: layout.Exists(p.Shortage()),
 	}
 }
@@ -35,4 +36,13 @@ func VolumeSize(p layout.Paths) int64 {
 		return 0
 	}
 	return int64(fs.Blocks) * linux.BlockSize(&fs) //nolint:gosec // no volume has 2^63 blocks
+}
+
+// tmpSize returns the size of the disk that holds the temporary files, or 0 if they are in memory.
+func tmpSize(p layout.Paths) int64 {
+	if volume.IsInMemory(p.Tmp) {
+		return 0
+	}
+	space, _ := volume.Stat(p.Tmp) // 0 if it is unknown
+	return space.Size
 }

@@ -19,10 +19,8 @@ import (
 
 // tmpSpace returns the space for temporary files. In memory, that is no more than the container has left.
 func tmpSpace(p layout.Paths) (volume.Space, error) {
-	const tmpfs = 0x01021994
 	space, err := volume.Stat(p.Tmp)
-	var fs unix.Statfs_t
-	if unix.Statfs(p.Tmp, &fs) == nil && fs.Type == tmpfs && p.Cgroup.MemoryLimit() > 0 {
+	if volume.IsInMemory(p.Tmp) && p.Cgroup.MemoryLimit() > 0 {
 		space.Free = min(space.Free, p.Cgroup.MemoryLimit()-p.Cgroup.MemoryInUse())
 	}
 	return space, err

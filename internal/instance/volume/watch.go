@@ -56,6 +56,13 @@ func Stat(dir string) (Space, error) {
 	return Space{Size: int64(has.Blocks) * linux.BlockSize(&has), Free: int64(has.Bavail) * linux.BlockSize(&has)}, nil //nolint:gosec // no volume has 8 EiB
 }
 
+// IsInMemory reports whether dir is on a tmpfs, whose files count against the container's memory.
+func IsInMemory(dir string) bool {
+	const tmpfs = 0x01021994
+	var has unix.Statfs_t
+	return unix.Statfs(dir, &has) == nil && has.Type == tmpfs
+}
+
 // New returns a watch that writes a file at path.
 func New(path string) *Watch {
 	return &Watch{

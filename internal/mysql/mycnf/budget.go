@@ -156,8 +156,6 @@ func (b Budget) memoryOptions() []option {
 		size(keyPool, b.Pool),
 		number("innodb_buffer_pool_instances", b.instances),
 		size("innodb_buffer_pool_chunk_size", b.chunk),
-		// The server's default is 3% of the node's memory, and at least 1 GiB.
-		size("temptable_max_ram", clamp(roundDown(b.limit/32, miB), 16*miB, giB)),
 		// Only MyISAM uses the key cache.
 		size("key_buffer_size", miB),
 		number("performance_schema_digests_size", b.digests),

@@ -49,6 +49,7 @@ func defaults(in Input) []option {
 		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
 		number("binlog_transaction_dependency_history_size", clamp(b.limit/giB*25000, 25000, 1000000)),
 	)
+	out = append(out, temporaryTables(in, b)...)
 	out = append(out, refusals(in)...)
 	out = append(out, containerAware(in.Version)...)
 	out = append(out, defaults80(in.Version)...)
@@ -97,6 +98,7 @@ func number(name string, n int64) option { return option{name, strconv.FormatInt
 // size formats bytes in the largest unit that divides them.
 func size(name string, n int64) option {
 	switch {
+	case n == 0:
 	case n%giB == 0:
 		return option{name, strconv.FormatInt(n/giB, 10) + "G"}
 	case n%miB == 0:

@@ -10,6 +10,10 @@ import (
 // connectionLimits are the variables that limit the memory that MySQL counts for connections.
 const connectionLimits = `connection_memory_limit global_connection_memory_limit global_connection_memory_tracking`
 
+// leastParser admits a statement of mysqldump, which has 1 MiB, with half a million values. The parser's memory grows
+// in steps, and the one for that statement is 120 MiB.
+const keyParser, leastParser = "parser_max_mem_size", 128 * miB
+
 // LimitsRows reports whether connection_memory_limit serves as the limit on row changes, for which the server must
 // count only row images and sort buffers (ADR 0078). A user who configures MySQL's connection limits gets their usual
 // meaning.
@@ -28,7 +32,7 @@ func refusals(in Input) []option {
 	}
 	b := DivideMemory(in.MemoryLimit+in.Headroom, nil)
 	// A parse tree can be 60 times as large as its statement, and KILL does not interrupt the parser.
-	out := []option{size("parser_max_mem_size", max(roundDown(b.work()/4*3, miB), 96*miB))}
+	out := []option{size(keyParser, max(roundDown(b.work()/4*3, miB), leastParser))}
 	if LimitsRows(in.Settings.Config) {
 		// Many sorts allocate faster than the manager can interrupt them. The other two thirds are for what is not counted.
 		total := roundDown(max(b.work(), in.budget().work())/3, miB)

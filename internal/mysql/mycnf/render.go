@@ -20,6 +20,8 @@ type Input struct {
 	MemoryLimit int64
 	// VolumeSize is the size of the data volume in bytes; 0 when it is unknown.
 	VolumeSize int64
+	// TmpSize is the size in bytes of the disk that holds /tmp; 0 when it is unknown or in memory.
+	TmpSize int64
 	// Unenforced is true if MemoryLimit is only a request.
 	Unenforced bool
 	// Headroom is how far the enforced limit exceeds MemoryLimit, as it does while the autopilot tries a smaller pool.

@@ -27,7 +27,7 @@ func renderCases() map[string]Input {
 		"init_connect":      `SET @note = 'a # b; c\d "e"'`,
 		"default_time_zone": "+00:00",
 	}
-	return map[string]Input{
+	cases := map[string]Input{
 		"9.7-no-limit":    {Version: v97()},
 		"9.7-512MiB":      {Version: v97(), MemoryLimit: 512 * miB},
 		"9.7-1GiB":        {Version: v97(), MemoryLimit: giB},
@@ -41,6 +41,11 @@ func renderCases() map[string]Input {
 		"9.7-other-pool":  {Version: v97(), MemoryLimit: 4 * giB, Settings: Settings{Config: map[string]string{"innodb_buffer_pool_size": "1G"}}},
 		"8.0-1GiB":        {Version: version.MySQL{Major: 8, Patch: 32}, MemoryLimit: giB},
 	}
+	for name, in := range cases {
+		in.TmpSize = 100 * giB
+		cases[name] = in
+	}
+	return cases
 }
 
 func goldenFile(name string) string { return filepath.Join("testdata", name+".golden.cnf") }
@@ -60,14 +65,13 @@ func TestRender(t *testing.T) {
 	golden.NoOrphans(t, "testdata", wanted)
 }
 
-// The real mysqld validates the golden files. The options for 8.4 are a subset of those for 9.7, so 9.7 checks
-// both. `make test-mysql MYSQL_SERIES=8.0` checks the 8.0 files.
+// The real mysqld validates the golden files of its series. `make test-mysql MYSQL_SERIES=8.4` checks those of 8.4.
 func TestGoldenFilesAreAcceptedByMysqld(t *testing.T) {
 	bin, reader := mysqld.Bin(t), mysqld.Version(t)
 	cases := renderCases()
 	maps.DeleteFunc(cases, func(_ string, in Input) bool {
 		series := in.Version.Series()
-		return series > reader.Series() || series == version.Series80 && series != reader.Series()
+		return series != reader.Series()
 	})
 	for name := range cases {
 		t.Run(name, func(t *testing.T) {
@@ -84,7 +88,8 @@ func TestGoldenFilesAreAcceptedByMysqld(t *testing.T) {
 				t.Errorf("mysqld refuses %s: %v\n%s", file, err, out)
 			}
 			for line := range strings.Lines(string(out)) {
-				if strings.Contains(line, "deprecated") || strings.Contains(line, "MY-000081") {
+				// MySQL 8.4 has deprecated that switch, but maps no file without it.
+				if strings.Contains(line, "deprecated") && !strings.Contains(line, keyTempUseMapped) || strings.Contains(line, "MY-000081") {
 					t.Errorf("mysqld warns about %s: %s", file, line)
 				}
 			}

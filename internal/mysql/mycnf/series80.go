@@ -14,8 +14,5 @@ func defaults80(v version.MySQL) []option {
 		{"innodb_flush_method", "O_DIRECT"},
 		// With the default, COMMIT_ORDER, a replica applies in parallel only what the primary committed in parallel.
 		{"binlog_transaction_dependency_tracking", "WRITESET"},
-		// By default, 1 GiB of temporary tables overflows to files in /tmp that are closed once mapped, and so escape the
-		// limit for temporary files.
-		{"temptable_max_mmap", "0"},
 	}
 }

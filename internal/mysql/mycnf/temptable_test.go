@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mycnf
+
+import (
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
+)
+
+func rendered(t *testing.T, in Input) map[string]string {
+	t.Helper()
+	text, err := Render(in)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return RenderedOptions(text)
+}
+
+func TestTemporaryTablesHaveAtLeastThePoolOfMySQL(t *testing.T) {
+	largePool := Settings{Config: map[string]string{keyPool: "200G"}}
+	for v, least := range map[version.MySQL]int64{{Major: 8, Patch: 32}: 2 * giB, v84(): giB, v97(): giB} {
+		for _, limit := range []int64{0, 512 * miB, giB, 3_000_000_001, 100 * giB, 210 * giB} {
+			for _, tmp := range []int64{0, 100 * miB, 3_000_000_001, 500 * giB} {
+				for _, settings := range []Settings{{}, largePool} {
+					got := rendered(t, Input{Version: v, MemoryLimit: limit, TmpSize: tmp, Settings: settings})
+					ram, _ := ParseNumber(got[keyTempRAM])
+					mapped, _ := ParseNumber(got[keyTempMapped])
+					if ram+mapped < clamp(limit/100*3, least, 4*giB) || mapped > tmp/4 {
+						t.Errorf("%s with %d bytes of memory and %d of /tmp: %d in memory and %d mapped", v, limit, tmp, ram, mapped)
+					}
+				}
+			}
+		}
+	}
+}
+
+func TestTemporaryTablesKeepMySQLsPoolIfTheUserSetsTheFiles(t *testing.T) {
+	for _, config := range []map[string]string{{keyTempMapped: "0"}, {keyTempUseMapped: "OFF"}} {
+		in := Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB, Settings: Settings{Config: config}}
+		if ram, set := rendered(t, in)[keyTempRAM]; set {
+			t.Errorf("with %v, %s is %s", config, keyTempRAM, ram)
+		}
+	}
+}
