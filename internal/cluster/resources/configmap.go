@@ -28,16 +28,21 @@ func ConfigMap(in Input) (*corev1ac.ConfigMapApplyConfiguration, error) {
 		WithData(map[string]string{naming.SettingsKey: string(text)}), nil
 }
 
-// settings returns the content of the ConfigMap. Keys are sorted, so equal settings produce equal text.
-func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
+// Settings returns the settings that a new pod of the cluster gets.
+func Settings(cluster *mysqlv1.MySQLCluster) mycnf.Settings {
 	config := mycnf.Merge(cluster.Spec.MySQL.Config, cluster.Spec.MySQL.MyCnf)
 	monitoring := cluster.Spec.Monitoring
 	if monitoring.SlowQueryTime != nil {
 		config = mycnf.WithSlowLog(config, monitoring.SlowQueryTime.Duration)
 	}
-	text, err := json.Marshal(mycnf.Settings{
+	return mycnf.Settings{
 		Version: cluster.Spec.Version, Config: config, Components: cluster.Spec.MySQL.Components, TopQueries: monitoring.TopQueries,
-	})
+	}
+}
+
+// settings returns the content of the ConfigMap. Keys are sorted, so equal settings produce equal text.
+func settings(cluster *mysqlv1.MySQLCluster) ([]byte, error) {
+	text, err := json.Marshal(Settings(cluster))
 	if err != nil {
 		return nil, fmt.Errorf("write MySQL settings: %w", err)
 	}

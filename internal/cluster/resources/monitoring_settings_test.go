@@ -23,7 +23,7 @@ func TestMonitoringSettingsAreAnOnlineChange(t *testing.T) {
 		changed:                           `{"version":"9.7.4","config":{"long_query_time":"0.250000","slow_query_log":"ON"},"topQueries":0}`,
 		revision.Of(plain).Apply(changed): `{"version":"9.7.4"}`,
 	} {
-		if got, err := SettingsFile(cluster); err != nil || string(got) != want {
+		if got, err := settings(cluster); err != nil || string(got) != want {
 			t.Errorf("the settings are %s (%v), want %s", got, err, want)
 		}
 	}

@@ -168,6 +168,9 @@ func (r *Reconciler) run(ctx context.Context, cluster *mysqlv1.MySQLCluster) (ti
 	if facts.Action, err = r.carryOut(ctx, s, facts.Pods); err != nil {
 		return 0, err
 	}
+	if s.correcting, err = r.correct(ctx, s); err != nil {
+		return 0, err
+	}
 	decision := rules.Propose(facts, s.policy, s.state, s.now)
 	findings := advice.Evaluate(advice.Input{Cluster: cluster, Reports: s.reports(), Complete: s.complete(), Now: s.now})
 	if err := r.report(ctx, s, decision, findings); err != nil {
@@ -185,7 +188,7 @@ func (s *scope) interval(facts rules.Cluster, d rules.Decision) time.Duration {
 		wait = s.policy.Window / looksInAuto
 	}
 	switch a := d.State.Action; {
-	case d.Started || d.Reverting || s.changing || s.awaitsPod():
+	case d.Started || d.Reverting || s.changing || s.correcting || s.awaitsPod():
 		return stepInterval
 	case facts.Pods.Pending != "" || a != nil && a.Phase != rules.Verifying:
 		return min(wait, waitInterval)

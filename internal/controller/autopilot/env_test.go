@@ -64,6 +64,8 @@ type env struct {
 	load func(instance string, s *signals.Sample)
 	// infeasible makes the kubelet refuse to enlarge a pod.
 	infeasible bool
+	// managers holds the releases of the instance managers.
+	managers map[string]string
 	// steps lists the changes to the pods, and settings holds the last request to each instance.
 	steps    []string
 	settings map[string]*wire.SettingsRequest
@@ -256,8 +258,10 @@ func (e *env) eventReasons() (reasons []string) {
 }
 
 // Get implements autopilot.Instances.
-func (*env) Get(instances.Key) (instances.Observation, bool) {
-	snapshot := &wire.Snapshot{State: wire.State_STATE_RUNNING, Volume: &wire.Volume{SizeBytes: 10240 * mi}}
+func (e *env) Get(key instances.Key) (instances.Observation, bool) {
+	snapshot := &wire.Snapshot{
+		State: wire.State_STATE_RUNNING, Volume: &wire.Volume{SizeBytes: 10240 * mi}, MysqlVersion: "9.7.4", ManagerVersion: e.managers[key.Instance],
+	}
 	return instances.Observation{Connected: true, Snapshot: snapshot}, true
 }
 

@@ -36,8 +36,8 @@ type scope struct {
 	state  rules.State
 	// instances holds the members and read replicas that have a pod, with the primary last.
 	instances []*instance
-	// changing is true if a pod is being changed.
-	changing bool
+	// changing is true if a pod is being changed, and correcting if one is applying the corrections of its defaults.
+	changing, correcting bool
 }
 
 // instance is one pod and what its manager reports.

@@ -19,9 +19,9 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
-	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/resize"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -153,7 +153,9 @@ func (r *Reconciler) enlargeStopped(ctx context.Context, s *scope, i *instance, 
 func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements, step resize.Step) (rules.Progress, error) {
 	result, err := instanceop.Resize{
 		Client: r.Client, Owner: naming.OwnerAutopilot, Pod: i.pod, Target: target,
-		SizeServer: func(ctx context.Context) (rollout.OnlineResult, error) { return r.applySettings(ctx, s, i, target) },
+		SizeServer: func(ctx context.Context) (rollout.OnlineResult, error) {
+			return r.applySettings(ctx, s, i, s.goal, resize.Memory(target)-s.state.Headroom-s.state.OnTrial)
+		},
 	}.Take(ctx, step)
 	switch {
 	case err != nil || result.State == rollout.OnlineDone:
@@ -164,17 +166,17 @@ func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target cor
 	return rules.Progress{Obstacle: result.Message}, nil
 }
 
-// applySettings sends the settings of the pod's revision together with the applied ones, and sizes mysqld for target.
-func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, target corev1.ResourceRequirements) (rollout.OnlineResult, error) {
-	effective, config := s.goal.Apply(s.cluster), map[string]string{}
+// applySettings sends the settings of the pod's revision together with the applied ones. memory is the size for mysqld,
+// or 0 to keep it.
+func (r *Reconciler) applySettings(ctx context.Context, s *scope, i *instance, of revision.Revision, memory int64) (rollout.OnlineResult, error) {
+	effective, config := of.Apply(s.cluster), map[string]string{}
 	maps.Copy(config, appliedSettings(s.state))
 	maps.Copy(config, effective.Spec.MySQL.Config)
 	effective.Spec.MySQL.Config = config
-	text, err := resources.SettingsFile(effective)
+	request, err := instanceop.SettingsRequest(effective, i.pod, i.observed.Snapshot, memory)
 	if err != nil {
 		return rollout.OnlineResult{}, err
 	}
-	request := &wire.SettingsRequest{Settings: string(text), MemoryBytes: resize.Memory(target) - s.state.Headroom - s.state.OnTrial}
 	reply, err := r.Instances.ApplySettings(ctx, i.key, request)
 	if err != nil {
 		// The action's deadline must be able to pass, so this is not an error of the reconcile.

@@ -10,7 +10,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 
-	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/resize"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
@@ -90,11 +89,11 @@ func (a Actor) applySettings(ctx context.Context, instance string, to revision.R
 	if !a.State.Observations[instance].IsRecent(a.State.Now) {
 		return rollout.OnlineResult{Message: "the instance is unreachable"}, nil // a call would delay a failover
 	}
-	text, err := resources.SettingsFile(to.Apply(a.State.Cluster))
+	request, err := SettingsRequest(to.Apply(a.State.Cluster), a.State.Pods[instance], a.State.Observations[instance].Snapshot, memory)
 	if err != nil {
 		return rollout.OnlineResult{}, err
 	}
-	reply, err := applier.ApplySettings(ctx, a.State.Key(instance), &wire.SettingsRequest{Settings: string(text), MemoryBytes: memory})
+	reply, err := applier.ApplySettings(ctx, a.State.Key(instance), request)
 	if err != nil {
 		return rollout.OnlineResult{}, fmt.Errorf("apply settings: %w", err)
 	}

@@ -57,6 +57,8 @@ const (
 	AnnotationRevision = Group + "/revision"
 	// AnnotationApplying is set on a pod while its revision is being applied without a restart.
 	AnnotationApplying = Group + "/applying"
+	// AnnotationCorrected is the revision with which a pod of release 0.5 has received the corrections of its defaults.
+	AnnotationCorrected = Group + "/corrected"
 	// AnnotationTemplateHash is the hash of the parts of the pod template that can change only with a new pod.
 	AnnotationTemplateHash = Group + "/template-hash"
 	// AnnotationV1Spec holds the v1 spec of a cluster that is read in v1alpha1; in v1 it does not exist.

@@ -5,6 +5,8 @@ package mycnf
 import (
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
@@ -41,5 +43,21 @@ func TestTemporaryTablesKeepMySQLsPoolIfTheUserSetsTheFiles(t *testing.T) {
 		if ram, set := rendered(t, in)[keyTempRAM]; set {
 			t.Errorf("with %v, %s is %s", config, keyTempRAM, ram)
 		}
+	}
+}
+
+func TestCorrectionsKeepTheUsersSettingsAndNeedNoRestart(t *testing.T) {
+	own := map[string]string{"loose_" + keyParser: "1G", "wait_timeout": "5"}
+	in := Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB, Settings: Settings{Config: own}}
+	got := Corrected(in).Config
+	want := map[string]string{"loose_" + keyParser: "1G", "wait_timeout": "5"}
+	for _, name := range []string{keyTempRAM, keyTempMapped, keyTempUseMapped} {
+		want[name] = rendered(t, in)[name]
+	}
+	if diff := cmp.Diff(want, got); diff != "" {
+		t.Errorf("Corrected() (-want +got):\n%s", diff)
+	}
+	if keys := RestartKeys("8.4", own, got); len(keys) > 0 || len(own) != 2 {
+		t.Errorf("%v need a restart, and the user's settings are %v", keys, own)
 	}
 }

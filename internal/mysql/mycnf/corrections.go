@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mycnf
+
+import (
+	"maps"
+	"slices"
+	"strings"
+)
+
+// corrected are the dynamic variables for which the instance manager of release 0.5 has a harmful default.
+const corrected = keyTempRAM + " " + keyTempMapped + " " + keyTempUseMapped + " " + keyParser
+
+// NeedsCorrections reports whether an instance manager of this release has harmful defaults.
+func NeedsCorrections(manager string) bool { return strings.HasPrefix(manager, "0.5.") }
+
+// Corrected returns the settings with the current defaults of those variables. A pod keeps its manager until it is
+// recreated, and that manager replaces a default only with a setting.
+func Corrected(in Input) Settings {
+	out := in.Settings
+	out.Config = map[string]string{}
+	maps.Copy(out.Config, in.Settings.Config)
+	for _, o := range defaults(in) {
+		if _, replaced := Value(in.Settings.Config, o.name); !replaced && slices.Contains(strings.Fields(corrected), o.name) {
+			out.Config[o.name] = o.value
+		}
+	}
+	return out
+}
