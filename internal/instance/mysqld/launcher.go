@@ -3,6 +3,7 @@
 package mysqld
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -232,7 +233,8 @@ func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 func (l *Launcher) command(args []string, log *errorLog) supervisor.Command {
 	c := supervisor.Command{
 		Path: l.Paths.Mysqld, Args: slices.Concat(args, l.Extra), Cgroup: l.Paths.Cgroup,
-		DefaultEnv: mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0)), Output: func(line string) { l.logLine(line, log) },
+		DefaultEnv: mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0), cmp.Or(l.Paths.Cgroup.MemoryLimit(), l.MemoryLimit)),
+		Output:     func(line string) { l.logLine(line, log) },
 	}
 	if l.Paths.Cgroup != "" { // outside a container, every other process would rank above mysqld
 		c.Nice = serverNice

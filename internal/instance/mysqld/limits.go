@@ -4,6 +4,7 @@ package mysqld
 
 import (
 	"cmp"
+	"runtime"
 
 	"golang.org/x/sys/unix"
 
@@ -24,7 +25,7 @@ func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, decla
 		memory = min(settings.Memory, cmp.Or(enforced, settings.Memory))
 	}
 	return mycnf.Input{
-		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p), TmpSize: tmpSize(p),
+		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p), TmpSize: tmpSize(p), CPUs: runtime.GOMAXPROCS(0),
 		Unenforced: enforced == 0, Headroom: max(0, enforced-memory), Shortage: layout.Exists(p.Shortage()),
 	}
 }

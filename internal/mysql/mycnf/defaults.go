@@ -38,6 +38,7 @@ func defaults(in Input) []option {
 		b.memoryOptions(),
 		size("innodb_redo_log_capacity", redoCapacity(b.limit, in.VolumeSize)),
 		size("innodb_log_buffer_size", b.logBuffer),
+		readThreads(in),
 		// With the default of 25, a restarted instance would take over with a mostly empty buffer pool.
 		number("innodb_buffer_pool_dump_pct", 100),
 		number("max_connections", b.connections),

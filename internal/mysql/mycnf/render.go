@@ -22,6 +22,8 @@ type Input struct {
 	VolumeSize int64
 	// TmpSize is the size in bytes of the disk that holds /tmp; 0 when it is unknown or in memory.
 	TmpSize int64
+	// CPUs is the number of CPUs that the container may use.
+	CPUs int
 	// Unenforced is true if MemoryLimit is only a request.
 	Unenforced bool
 	// Headroom is how far the enforced limit exceeds MemoryLimit, as it does while the autopilot tries a smaller pool.

@@ -99,6 +99,7 @@ func ScratchFlags(p Paths) []string {
 func small() []option {
 	return []option{
 		{"innodb_use_native_aio", "OFF"},
+		{"innodb_read_io_threads", "4"},
 		{"innodb_redo_log_capacity", "32M"},
 		{"innodb_buffer_pool_size", "64M"},
 		{"innodb_log_buffer_size", "8M"},

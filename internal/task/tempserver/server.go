@@ -23,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
 const (
@@ -52,7 +53,7 @@ func flags(datadir, runDir string) []string {
 		"--init-file=" + filepath.Join(runDir, "init.sql"), "--secure-file-priv=NULL", "--skip-log-bin",
 		"--auto-generate-certs=OFF", "--caching-sha2-password-auto-generate-rsa-keys=OFF",
 		"--loose-sha256-password-auto-generate-rsa-keys=OFF", "--event-scheduler=OFF", "--persisted-globals-load=OFF",
-		"--innodb-use-native-aio=OFF", "--innodb-buffer-pool-size=64M", "--innodb-log-buffer-size=16M",
+		"--innodb-use-native-aio=OFF", "--innodb-read-io-threads=4", "--innodb-buffer-pool-size=64M", "--innodb-log-buffer-size=16M",
 		"--innodb-buffer-pool-dump-at-shutdown=OFF", "--innodb-buffer-pool-load-at-startup=OFF",
 		// The files have just been written, or are read next. O_DIRECT would wait for the disk in both directions.
 		"--innodb-flush-method=fsync",
@@ -81,7 +82,7 @@ func (p Programs) mysqld(ctx context.Context, args []string) (*exec.Cmd, *Output
 		args = append(args, "--user=root")
 	}
 	cmd, output := p.Command(ctx, "mysqld", args...)
-	cmd.Env = append(mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0)), cmd.Environ()...)
+	cmd.Env = append(mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0), cgroup.Container.MemoryLimit()), cmd.Environ()...)
 	return cmd, output
 }
 
