@@ -21,6 +21,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
@@ -39,6 +40,7 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	must(t, err)
 	images.current = d.Spec.Template.Spec.Containers[0].Image
 	t.Run("clusters that have opted in restart", images.restartsOptedInClusters)
+	t.Run("running pods get the corrected defaults", images.correctsRunningPods)
 	t.Run("binlog archiving", images.duringArchiving)
 	t.Run("a rolling update", images.duringARollingUpdate)
 	t.Run("a restore into a new cluster", images.duringARecovery)
@@ -70,10 +72,39 @@ func (images operatorImages) restartsOptedInClusters(t *testing.T) {
 	becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
 	expectOneRestartEach(t, c, followRollout(t, c, mysqlv1.ReasonAllUpToDate, func() { optIn(mysqlv1.UpdateAutomatic) }))
 	expectManager(t, c, images.current)
-	expectVariable(t, c, "key_buffer_size", "1048576") // recreated pods get the current memory budget
 	becomes(t, other, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
 	if after, err := processIdentityOf(t.Context(), other, primary); err != nil || after != before {
 		t.Errorf("the cluster that has not opted in was restarted: it ran %s and runs %s (%v)", before, after, err)
+	}
+}
+
+// The corrections also outlast an update that needs no restart.
+func (images operatorImages) correctsRunningPods(t *testing.T) {
+	images.installPrevious(t)
+	c := rolloutCluster(t, "two_instances", time.Second)
+	primary := read(t, c).Status.HA.Primary
+	before, err := processIdentityOf(t.Context(), c, primary)
+	must(t, err)
+	expectVariable(t, c, "temptable_max_mmap", "0")
+	awaitVariables := func(want string) {
+		eventually(t, upgradeTimeout, func() error {
+			for i := range int(*c.Spec.Replicas) {
+				name := naming.Instance(c.Name, i)
+				if got := mustLocal(t, c.Namespace, name, "SELECT CONCAT(@@temptable_max_mmap >> 20, ' ', @@GLOBAL.wait_timeout)"); got != want {
+					return fmt.Errorf("%s has %s, want %s", name, got, want)
+				}
+			}
+			return nil
+		})
+	}
+
+	must(t, runOperator(t.Context(), images.current, 1))
+	awaitVariables("2048 28800")
+	changeSpec(t, c, withVariable("wait_timeout", "7000"))
+	awaitVariables("2048 7000")
+	expectManager(t, c, images.previous)
+	if after, err := processIdentityOf(t.Context(), c, primary); err != nil || after != before {
+		t.Errorf("the primary was restarted: it ran %s and runs %s (%v)", before, after, err)
 	}
 }
 

@@ -25,7 +25,9 @@ func (e *env) expectConfig(instance string, want map[string]string) {
 
 // The pods of the test have no volume for /tmp, so their whole pool is in memory.
 func correctedAt512Mi() map[string]string {
-	return map[string]string{"temptable_max_ram": "1G", "temptable_max_mmap": "0", "parser_max_mem_size": "128M"}
+	return map[string]string{
+		"temptable_max_ram": "1G", "temptable_max_mmap": "0", "parser_max_mem_size": "128M", "max_connections": "100", "table_definition_cache": "640",
+	}
 }
 
 func TestCorrectionsReachOnlyEarlierManagersAndOnlyOnce(t *testing.T) {

@@ -28,6 +28,8 @@ const (
 	keyQueue   = "replica_pending_jobs_size_max"
 
 	leastPool, leastWorkers = 64 * miB, 4
+	// plainConnections gives one account the 151 connections of MySQL's default. They fit from 1Gi on.
+	plainConnections = 151 + ReservedConnections
 )
 
 // Budget is the division of a container's memory. Sizes are in bytes.
@@ -91,7 +93,7 @@ func (in Input) fixedSizes() Budget {
 	return Budget{
 		limit:       limit,
 		logBuffer:   clamp(roundDown(limit/64, miB), 8*miB, 64*miB),
-		connections: clamp(limit/(8*miB), 100, 4000),
+		connections: clamp(max(limit/(8*miB), min(limit, giB)*plainConnections/giB), 100, 4000),
 		openTables:  clamp(limit/miB, 400, 8000),
 		digests:     in.allocated("performance_schema_digests_size", digests),
 		history:     in.allocated("performance_schema_events_statements_history_long_size", history),
@@ -123,8 +125,12 @@ func (in Input) allocated(name string, fallback int64) int64 {
 }
 
 func (b Budget) fixed() int64 {
+	var sessions int64
+	if b.connections > plainConnections { // up to there, the instrumentation needs no second page of threads
+		sessions = (b.connections - includedConnections) * connectionMemory
+	}
 	return managerMemory + serverMemory + b.logBuffer + b.digests*digestMemory + b.history*historyMemory +
-		b.openTables*openTableMemory + max(0, b.connections-includedConnections)*connectionMemory
+		b.openTables*openTableMemory + sessions
 }
 
 func (b Budget) applier() int64 {
@@ -156,8 +162,6 @@ func (b Budget) memoryOptions() []option {
 		size(keyPool, b.Pool),
 		number("innodb_buffer_pool_instances", b.instances),
 		size("innodb_buffer_pool_chunk_size", b.chunk),
-		// Only MyISAM uses the key cache.
-		size("key_buffer_size", miB),
 		number("performance_schema_digests_size", b.digests),
 		number("performance_schema_events_statements_history_long_size", b.history),
 		// Each client address that was ever seen would keep 350 KiB, and pods change their addresses.

@@ -8,8 +8,10 @@ import (
 	"strings"
 )
 
-// corrected are the dynamic variables for which the instance manager of release 0.5 has a harmful default.
-const corrected = keyTempRAM + " " + keyTempMapped + " " + keyTempUseMapped + " " + keyParser
+// corrected returns the dynamic variables for which the instance manager of release 0.5 has a harmful default.
+func corrected() []string {
+	return []string{keyTempRAM, keyTempMapped, keyTempUseMapped, keyParser, keyConnections, keyDefinitions}
+}
 
 // NeedsCorrections reports whether an instance manager of this release has harmful defaults.
 func NeedsCorrections(manager string) bool { return strings.HasPrefix(manager, "0.5.") }
@@ -21,7 +23,7 @@ func Corrected(in Input) Settings {
 	out.Config = map[string]string{}
 	maps.Copy(out.Config, in.Settings.Config)
 	for _, o := range defaults(in) {
-		if _, replaced := Value(in.Settings.Config, o.name); !replaced && slices.Contains(strings.Fields(corrected), o.name) {
+		if _, replaced := Value(in.Settings.Config, o.name); !replaced && slices.Contains(corrected(), o.name) {
 			out.Config[o.name] = o.value
 		}
 	}

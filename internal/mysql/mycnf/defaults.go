@@ -14,14 +14,14 @@ const (
 	giB = int64(1) << 30
 )
 
+const keyConnections, keyOpenTables, keyDefinitions = "max_connections", "table_open_cache", "table_definition_cache"
+
 // Values that do not depend on the memory limit.
 const (
 	// maxBinlogSize is smaller than the server's default of 1 GiB. It limits how much the primary reads before a newly
 	// connected member can acknowledge, which clients wait for (0.4 s for 128 MiB on two cores). It also limits the scan
 	// after a primary crashes, and the space that one file keeps from being purged on a small volume.
 	maxBinlogSize = 64 * miB
-	// binlogDays is how long an instance can be down and still catch up without a clone.
-	binlogDays = 7
 	// ReservedConnections is the number of connections that no single account can use up. The instance manager needs
 	// mysql.Connections of them and its components some more. Members must log in to acknowledge, and the commits that
 	// wait for them keep their connections. The server itself reserves only one.
@@ -41,10 +41,12 @@ func defaults(in Input) []option {
 		readThreads(in),
 		// With the default of 25, a restarted instance would take over with a mostly empty buffer pool.
 		number("innodb_buffer_pool_dump_pct", 100),
-		number("max_connections", b.connections),
+		number(keyConnections, b.connections),
 		number("max_user_connections", maxUserConnections(in.Settings, b.connections)),
-		number("table_open_cache", b.openTables),
-		number("table_definition_cache", clamp(b.openTables/2, 400, 4000)),
+		number(keyOpenTables, b.openTables),
+		// Open tables keep their definitions. Once those fill this cache, that of a view is dropped after each use, and every
+		// prepared statement on a view fails with error 1615.
+		number(keyDefinitions, clamp(in.number(keyOpenTables, b.openTables)/4*5, 400, 512<<10)),
 		// A reused thread would pass the low CPU priority of a client on to a replica or to the manager.
 		number("thread_cache_size", 0),
 		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
@@ -56,11 +58,9 @@ func defaults(in Input) []option {
 	out = append(out, defaults80(in.Version)...)
 	return append(
 		append(out, diskLimits(in.VolumeSize)...),
-		number("binlog_expire_logs_seconds", binlogDays*24*60*60),
 		number(keyWorkers, b.Workers),
 		// A STOP REPLICA that waits for a long statement blocks other sessions, for a year by default.
 		number("rpl_stop_replica_timeout", 10),
-		option{"tls_version", "TLSv1.2,TLSv1.3"},
 		// Without this, an application without SUPER cannot create triggers or functions, and importing a dump that has one
 		// fails with error 1419. The check protects only statement-based replication, which is not used.
 		option{"log_bin_trust_function_creators", "ON"},
@@ -71,7 +71,7 @@ func defaults(in Input) []option {
 
 // maxUserConnections returns the connection limit of one account, based on the configured or default max_connections.
 func maxUserConnections(s Settings, connections int64) int64 {
-	if set, ok := Value(s.Config, "max_connections"); ok {
+	if set, ok := Value(s.Config, keyConnections); ok {
 		n, err := strconv.ParseInt(set, 10, 64)
 		if err != nil {
 			return 0 // no limit: the value has a suffix such as 4K

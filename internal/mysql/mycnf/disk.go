@@ -8,7 +8,6 @@ const (
 	tempShare       = 8
 	undoShare       = 16 // for each of the two undo tablespaces
 	binlogFileShare = 32
-	extensionShare  = 64
 )
 
 // DefaultRedoCapacity returns the default of innodb_redo_log_capacity for a memory limit, which may be 0.
@@ -41,7 +40,6 @@ func diskLimits(volume int64) []option {
 		// An undo tablespace is truncated only when it has grown beyond this size.
 		size("innodb_max_undo_log_size", withinVolume(volume, undoShare, 32*miB, giB)),
 		option{"innodb_temp_data_file_path", "ibtmp1:12M:autoextend:max:" + temp.value},
-		number("innodb_autoextend_increment", withinVolume(volume, extensionShare, 8*miB, 64*miB)/miB),
 	)
 }
 

@@ -21,7 +21,6 @@ const keyPacket, defaultPacket = "max_allowed_packet", 64 * miB
 // the settings that the user can lower instead.
 func NeededMemory(limit int64, config map[string]string) (needed int64, causes []string) {
 	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
-	const keyConnections = "max_connections"
 	statement, sessions := in.packet()/100*packetPercent, in.allocated(keyConnections, 0)*sessionMemory
 	defaults := DivideMemory(limit, nil)
 	for _, setting := range []struct {

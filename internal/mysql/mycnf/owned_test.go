@@ -162,8 +162,9 @@ func page() string {
 		}
 		b.WriteString(" |\n")
 	}
-	b.WriteString("\n`container_aware` is set only for MySQL 9.7; 8.4 does not have it.\n")
+	b.WriteString("\nThe table is for MySQL 9.7, 64 CPUs and a `/tmp` of at least 8 GiB. Only 9.7 has `container_aware`.\n")
 	b.WriteString(pageByVolume())
+	b.WriteString(pageOfReasons())
 	b.WriteString(pageOwned)
 	for _, g := range ownedGroups() {
 		b.WriteString("\n" + g.reason + "\n\n> ")

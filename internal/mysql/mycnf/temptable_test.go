@@ -51,7 +51,7 @@ func TestCorrectionsKeepTheUsersSettingsAndNeedNoRestart(t *testing.T) {
 	in := Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB, Settings: Settings{Config: own}}
 	got := Corrected(in).Config
 	want := map[string]string{"loose_" + keyParser: "1G", "wait_timeout": "5"}
-	for _, name := range []string{keyTempRAM, keyTempMapped, keyTempUseMapped} {
+	for _, name := range []string{keyTempRAM, keyTempMapped, keyTempUseMapped, keyConnections, keyDefinitions} {
 		want[name] = rendered(t, in)[name]
 	}
 	if diff := cmp.Diff(want, got); diff != "" {
