@@ -11,7 +11,6 @@ import (
 	"path"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/types"
@@ -170,9 +169,16 @@ func configuredSQLMode(c *mysqlv1.MySQLCluster) string {
 
 // client returns the command that runs the mysql client in the pod. It does not reconnect, because it would continue
 // without the session's transaction and variables, possibly on an instance that has changed its role.
-func (t shellTarget) client(options ...string) []string {
+func (t shellTarget) client(options ...string) []string { return t.command(clientScript, options) }
+
+// interactiveClient is client for a terminal.
+func (t shellTarget) interactiveClient(options []string) []string {
+	return t.command(editorScript()+clientScript, append(options, "--prompt="+t.pod.Name+` [\d`+promptEnd))
+}
+
+func (t shellTarget) command(script string, options []string) []string {
 	command := []string{
-		"sh", "-c", clientScript, path.Join(naming.PathInternal, naming.KeyManagerPassword),
+		"sh", "-c", script, path.Join(naming.PathInternal, naming.KeyManagerPassword),
 		"--no-defaults", "--socket=" + path.Join(naming.PathRun, naming.FileSocket), "--user=" + t.account,
 		"--skip-reconnect", "--connect-timeout=10", "--default-character-set=utf8mb4", "--max-allowed-packet=1G",
 	}
@@ -197,7 +203,7 @@ func (s session) clientOptions(t shellTarget, o shellOptions) []string {
 func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error {
 	options := s.clientOptions(t, o)
 	if o.execute == nil && isTerminal(s.Streams.In) {
-		return s.interact(ctx, t, t.client(append(options, "--prompt="+t.pod.Name+` [\d`+promptEnd)...))
+		return s.interact(ctx, t, t.interactiveClient(options))
 	}
 	if isTerminal(s.Streams.Out) {
 		options = append(options, "--table")
@@ -227,20 +233,11 @@ func (s session) shell(ctx context.Context, t shellTarget, o shellOptions) error
 
 // runStatements sends input to the mysql client, which stops at the first error.
 func (s session) runStatements(ctx context.Context, t shellTarget, input io.Reader, options []string) error {
-	// An exec session can stay open forever if its process exits while input is still on its way.
-	const exitTimeout = 3 * time.Second
 	stopped := errors.New("the client stopped at an error")
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	in, failure := &trackedReader{reader: input}, &errorTail{failed: make(chan struct{}, 1)}
-	go func() {
-		select {
-		case <-ctx.Done():
-		case <-failure.failed:
-			s.pause(ctx, exitTimeout)
-			cancel(stopped)
-		}
-	}()
+	go s.awaitExit(ctx, failure.failed, func() { cancel(stopped) })
 	err := s.Exec(ctx, s.flags, t.pod, Process{
 		Command: t.client(options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
 	})

@@ -9,6 +9,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"time"
 
 	"golang.org/x/term"
 	corev1 "k8s.io/api/core/v1"
@@ -90,11 +91,17 @@ func (s session) interact(ctx context.Context, t shellTarget, command []string) 
 	defer func() { _ = term.Restore(terminal, before) }() // it fails only if the terminal is gone
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	output := &errorTail{}
+	input, output := &keyboard{terminal: s.Streams.In, clock: s.Clock, refused: make(chan struct{})}, &errorTail{}
+	go s.awaitExit(ctx, input.refused, cancel)
 	err = s.Exec(ctx, s.flags, t.pod, Process{
-		Command: command, In: s.Streams.In, Out: io.MultiWriter(s.Streams.Out, output),
+		Command: command, In: input, Out: io.MultiWriter(s.Streams.Out, output),
 		Terminal: &windowSizes{output: descriptor(s.Streams.Out), pause: func() bool { return s.pause(ctx, pollInterval) }},
 	})
+	select {
+	case <-input.refused:
+		return errNotUTF8
+	default:
+	}
 	if err == nil {
 		return nil
 	}
@@ -102,6 +109,18 @@ func (s session) interact(ctx context.Context, t shellTarget, command []string) 
 		return fmt.Errorf("%w: %s", err, remedy)
 	}
 	return fmt.Errorf("run mysql in %s: %w", t.pod.Name, err)
+}
+
+// awaitExit cancels an exec session that does not end soon after a signal on exiting. One can stay open forever if its
+// process exits while input is still on its way.
+func (s session) awaitExit(ctx context.Context, exiting <-chan struct{}, cancel func()) {
+	const timeout = 3 * time.Second
+	select {
+	case <-ctx.Done():
+	case <-exiting:
+		s.pause(ctx, timeout)
+		cancel()
+	}
 }
 
 // windowSizes reports changes of the terminal's size. It polls, because Windows has no signal for them.

@@ -37,7 +37,10 @@ func runTool(t *testing.T, tool Tool, c *mysqlv1.MySQLCluster, input io.Reader, 
 		t.Fatal(err)
 	}
 	var stdout, stderr bytes.Buffer
-	tool.Streams, tool.Clock = genericiooptions.IOStreams{In: input, Out: &stdout, ErrOut: &stderr}, stillClock{}
+	tool.Streams = genericiooptions.IOStreams{In: input, Out: &stdout, ErrOut: &stderr}
+	if tool.Clock == nil {
+		tool.Clock = stillClock{}
+	}
 	tool.Connect = func(genericclioptions.RESTClientGetter, genericiooptions.IOStreams) (client.Client, error) {
 		return fake.NewClientBuilder().WithScheme(scheme).WithObjects(c).Build(), nil
 	}
@@ -132,6 +135,8 @@ type shellServer struct {
 	*mysqld.Server
 	tool     Tool
 	accounts string
+	// local replaces the paths of a pod with those of this machine.
+	local *strings.Replacer
 }
 
 func startShellServer(t *testing.T, flags ...string) shellServer {
@@ -150,14 +155,14 @@ func startShellServer(t *testing.T, flags ...string) shellServer {
 	if err := os.WriteFile(filepath.Join(secrets, naming.KeyManagerPassword), []byte(password), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	local := strings.NewReplacer(naming.PathInternal, secrets, naming.PathRun+"/"+naming.FileSocket, s.Socket)
+	s.local = strings.NewReplacer(naming.PathInternal, secrets, naming.PathRun+"/"+naming.FileSocket, s.Socket)
 	s.tool.Exec = func(ctx context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {
 		var args []string
 		for _, arg := range p.Command {
 			if strings.Contains(arg, "s3cret") {
 				t.Errorf("a password is on the command line: %s", arg)
 			}
-			args = append(args, local.Replace(arg))
+			args = append(args, s.local.Replace(arg))
 		}
 		cmd := exec.CommandContext(ctx, args[0], args[1:]...)
 		cmd.Env = []string{"PATH=" + mysqld.Bin(t) + ":/usr/bin:/bin"}
