@@ -17,6 +17,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -51,6 +52,9 @@ func (r Runner) dumpExternal(ctx context.Context, upload *repository.Upload) (pl
 	if err == nil {
 		defer rows.close()
 		manifest.Warnings = uncommittedWarning(ctx, rows)
+		if as.dial, err = externalDialer(ctx, rows, *server, as.password); err != nil {
+			return manifest, fmt.Errorf("connect to %s: %w", server.Host, err)
+		}
 	} else {
 		manifest.Warnings = append(manifest.Warnings, "only mysqldump can read this server, which rounds FLOAT values, drops the types "+
 			"in JSON documents, and replaces 4-byte characters in labels and defaults: "+err.Error())
@@ -89,6 +93,32 @@ func externalRows(ctx context.Context, server task.External, password, version s
 		return nil, err
 	}
 	return rows, nil
+}
+
+// externalDialer connects as the driver has. It returns nil for MySQL 5.7, on which mysqldump needs no relay.
+func externalDialer(ctx context.Context, rows *rowSource, server task.External, password string) (dialer, error) {
+	version, err := tables.QueryRow(ctx, rows.conn, "SELECT VERSION()")
+	if err != nil || strings.HasPrefix(version[0], "5.") {
+		return nil, err
+	}
+	config, err := externalConfig(server, password)
+	if err != nil {
+		return nil, err
+	}
+	if config.AllowFallbackToPlaintext {
+		cipher, err := tables.Query(ctx, rows.conn, "SHOW SESSION STATUS LIKE 'Ssl_cipher'")
+		if err != nil || len(cipher) == 0 { // a proxy may not report it
+			return nil, err
+		}
+		if cipher[0][1] == "" {
+			config.TLS = nil
+		}
+	}
+	return func(ctx context.Context) (*protocol.Conn, error) {
+		ctx, cancel := context.WithTimeout(ctx, config.Timeout)
+		defer cancel()
+		return protocol.Dial(ctx, protocol.Login{Address: config.Addr, User: server.User, Password: password, TLS: config.TLS, OldPlugins: true})
+	}, nil
 }
 
 func externalConfig(server task.External, password string) (_ *mysql.Config, err error) {

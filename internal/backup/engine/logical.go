@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/sqldump"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -30,6 +31,8 @@ import (
 type login struct {
 	options  []string
 	password string
+	// dial is nil if mysqldump must connect directly.
+	dial dialer
 }
 
 // command passes the password in the environment, where it is neither parsed nor visible in the process list.
@@ -55,6 +58,9 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",
 				"--ssl-ca="+b.donorCAFile(), "--ssl-cert="+credentials.CertFile, "--ssl-key="+credentials.KeyFile),
+			dial: func(ctx context.Context) (*protocol.Conn, error) {
+				return b.client.Dial(ctx, d.Instance, naming.AccountBackup, time.Minute)
+			},
 		})
 	})
 	if err != nil {
@@ -258,6 +264,11 @@ func (r Runner) writeDatabases(ctx context.Context, as login, arguments []string
 }
 
 func (r Runner) mysqldump(ctx context.Context, as login, arguments []string, to io.Writer) (snapshotBy time.Time, _ error) {
+	as, stop, err := as.relayed(ctx)
+	if err != nil {
+		return time.Time{}, err
+	}
+	defer stop()
 	ends := &dumpEnds{}
 	cmd, output := as.command(ctx, r.Programs, "mysqldump", arguments...)
 	cmd.Stdout, cmd.WaitDelay = io.MultiWriter(ends, to), 0 // a slow store may delay the end of the output

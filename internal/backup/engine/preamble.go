@@ -32,9 +32,11 @@ func (d donor) prepareDump(ctx context.Context, manifest *plan.Manifest) (preamb
 // accounts, which the server reads only at its next start. Without the stand-ins, it would refuse a view that calls a
 // function, and mark a view of another view as invalid. USE lets mysql --one-database skip them.
 func (d donor) definers(ctx context.Context) (string, error) {
-	accounts, err := queryRows(ctx, d.db, `SELECT User, Host FROM mysql.user WHERE CAST(CONCAT(User, '@', Host) AS BINARY) IN (
-		SELECT CAST(DEFINER AS BINARY) FROM information_schema.VIEWS WHERE TABLE_SCHEMA <> 'sys' UNION
-		SELECT CAST(DEFINER AS BINARY) FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA <> 'sys' AND ROUTINE_TYPE = 'FUNCTION') ORDER BY 1, 2`)
+	// With IN, the server would read all views again for each account.
+	accounts, err := queryRows(ctx, d.db, `SELECT User, Host FROM mysql.user JOIN (
+		SELECT CAST(DEFINER AS BINARY) AS account FROM information_schema.VIEWS WHERE TABLE_SCHEMA <> 'sys' UNION
+		SELECT CAST(DEFINER AS BINARY) FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA <> 'sys' AND ROUTINE_TYPE = 'FUNCTION'
+		) definers ON account = CAST(CONCAT(User, '@', Host) AS BINARY) ORDER BY 1, 2`)
 	var b strings.Builder
 	for _, account := range accounts {
 		fmt.Fprintf(&b, "USE `mysql`;\nCREATE USER IF NOT EXISTS %[1]s IDENTIFIED BY RANDOM PASSWORD ACCOUNT LOCK;\nGRANT SELECT, EXECUTE ON *.* TO %[1]s;\n",

@@ -93,6 +93,8 @@ type Conn struct {
 	transport net.Conn
 	sequence  byte
 	header    [4]byte
+	// version is that of the server, after Dial.
+	version string
 }
 
 // Close also interrupts a read in another goroutine.

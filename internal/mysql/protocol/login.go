@@ -62,9 +62,9 @@ func (c *Conn) handshake(login Login) error {
 		return err
 	}
 	nonce, err := greetingNonce(greeting)
-	if err == nil && login.CheckVersion != nil {
-		version, _, _ := bytes.Cut(greeting[1:], []byte{0})
-		err = login.CheckVersion(string(version))
+	version, _, _ := bytes.Cut(greeting[1:], []byte{0})
+	if c.version = string(version); err == nil && login.CheckVersion != nil {
+		err = login.CheckVersion(c.version)
 	}
 	if err != nil {
 		return err
