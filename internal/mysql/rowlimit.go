@@ -9,3 +9,7 @@ const countedMemory = `NAME IN ('memory/sql/Row_data_memory::memory', 'memory/sq
 // applier (ADR 0078).
 const CountRowsAndSorts = `UPDATE performance_schema.setup_instruments ` +
 	`SET FLAGS = IF(` + countedMemory + `, 'controlled', '') WHERE ` + countedMemory + ` OR FLAGS = 'controlled'`
+
+// IgnoreMappedTables keeps temporary tables in mapped files out of the memory of sessions, because the kernel can write
+// them out.
+const IgnoreMappedTables = `UPDATE performance_schema.setup_instruments SET ENABLED = 'NO' WHERE NAME = 'memory/temptable/physical_disk'`

@@ -136,6 +136,13 @@ func (w *world) fromAllConnections(ctx context.Context, name, statement string, 
 	if e, is := errors.AsType[*mysql.MySQLError](err); !is || e.Number != 1203 && e.Number != 1040 {
 		w.t.Fatalf("connection %d failed before the limit was reached: %v", len(c.all)+1, err)
 	}
+	return c.run(ctx, statement, times)
+}
+
+// run repeats a statement on all connections at once, closes them, and returns how many were interrupted.
+func (c *crowd) run(ctx context.Context, statement string, times int) int64 {
+	w := c.w
+	w.t.Helper()
 	var interrupted atomic.Int64
 	var running sync.WaitGroup
 	for _, conn := range c.all {

@@ -1,3 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
 //go:build e2e
 
 package instancetest
@@ -5,6 +7,8 @@ package instancetest
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -32,12 +36,12 @@ func TestLimitsHoldManyTemporaryTables(t *testing.T) {
 				w.t.Errorf("%d statements were interrupted", failed)
 			}
 		})
-		w.admin("db-0").expect(`SELECT SUM(HIGH_NUMBER_OF_BYTES_USED) > 1 << 30 FROM performance_schema.memory_summary_global_by_event_name
-			WHERE EVENT_NAME LIKE 'memory/temptable/%'`, "1")
+		w.admin("db-0").expect(`SELECT SUM(SUM_CREATED_TMP_TABLES) > 150, SUM(SUM_CREATED_TMP_DISK_TABLES)
+			FROM performance_schema.events_statements_summary_by_digest WHERE DIGEST_TEXT LIKE 'SELECT _SLEEP%'`, "1\t0")
 	})
 }
 
-// Each of the 16 sessions uses another instance of the table cache, so together they fill it.
+// The sessions use all instances of the table cache, so together they fill it.
 func TestLimitsHoldManyOpenTables(t *testing.T) {
 	const sessions, tables = 16, 2400
 	atSizes(t, []int64{512, 1024, 4096}, func(w *world, _ int64) {
@@ -64,6 +68,24 @@ func TestLimitsHoldManyOpenTables(t *testing.T) {
 	})
 }
 
+// On MySQL's defaults, a session keeps 250 tables open.
+func TestLimitsKeepTheTablesOfASessionOpen(t *testing.T) {
+	w := limitedWorld(t, 0, 512)
+	var creates, reads []string
+	for i := range 150 {
+		creates, reads = append(creates, fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY)", i)), append(reads, fmt.Sprintf("TABLE t%d", i))
+	}
+	w.commits("creating the tables", creates...)
+	pool := w.crowd("db-0")
+	defer pool.leave()
+	pool.idle(1, slices.Repeat(reads, 4)...)
+	var misses int
+	w.must(pool.all[0].QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE 'Table_open_cache_misses'").Scan(new(string), &misses))
+	if misses > 2*len(reads) {
+		t.Errorf("%d tables were opened %d times", len(reads), misses)
+	}
+}
+
 func TestLimitsAdmitTheStatementsOfMysqldump(t *testing.T) {
 	const netBufferLength, columns = 1046528, 41
 	atSizes(t, []int64{512}, func(w *world, _ int64) {
@@ -82,5 +104,75 @@ func TestLimitsAdmitAsManyConnectionsAsMySQL(t *testing.T) {
 		pool := w.crowd("db-0")
 		pool.idle(151, "SELECT 1 UNION SELECT 2")
 		pool.leave()
+	})
+}
+
+// together runs a statement on that many connections at once, and returns how many of them were refused.
+func (w *world) together(ctx context.Context, sessions int, statement string, before ...string) int64 {
+	w.t.Helper()
+	c := w.crowd("db-0")
+	c.idle(sessions, before...)
+	return c.run(ctx, statement, 1)
+}
+
+func TestLimitsAdmitSortsThatFit(t *testing.T) {
+	atSizes(t, []int64{1024}, func(w *world, _ int64) {
+		// Each session keeps its sorted rows while it sleeps.
+		const statement = "SELECT SLEEP(5), body FROM bulk WHERE id <= 4400 ORDER BY body LIMIT 4399, 1"
+		w.survives("sorting", func(ctx context.Context) {
+			if refused := w.together(ctx, 50, statement, "SET sort_buffer_size = 4 << 20"); refused > 0 {
+				w.t.Errorf("%d sorts were refused", refused)
+			}
+		})
+		w.admin("db-0").expect(`SELECT HIGH_NUMBER_OF_BYTES_USED > 160 << 20 FROM performance_schema.memory_summary_global_by_event_name
+			WHERE EVENT_NAME = 'memory/sql/Filesort_buffer::sort_keys'`, "1")
+	})
+}
+
+// Each open table has its own copy of the parsed triggers, and the sessions use all instances of the table cache.
+func TestLimitsHoldTablesWithTriggers(t *testing.T) {
+	const sessions, tables = 16, 100
+	atSizes(t, []int64{512, 1024}, func(w *world, _ int64) {
+		var columns, checks strings.Builder
+		for i := range 30 {
+			fmt.Fprintf(&columns, ", c%d INT", i)
+			fmt.Fprintf(&checks, "IF NOT OLD.c%[1]d <=> NEW.c%[1]d THEN INSERT INTO audit VALUES (NULL, %[1]d, NEW.c%[1]d); END IF; ", i)
+		}
+		statements := []string{"CREATE TABLE audit (id SERIAL PRIMARY KEY, position INT, value INT)"}
+		for i := range tables {
+			statements = append(statements, fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY%s)", i, &columns), fmt.Sprintf("INSERT INTO t%d (id) VALUES (1)", i))
+			for j := range 3 {
+				statements = append(statements, fmt.Sprintf("CREATE TRIGGER t%d_%d AFTER UPDATE ON t%[1]d FOR EACH ROW BEGIN %[3]s END", i, j, &checks))
+			}
+		}
+		w.commits("creating the tables", statements...)
+		w.survives("updating them", func(ctx context.Context) {
+			pool := w.crowd("db-0")
+			defer pool.leave()
+			pool.idle(sessions)
+			for i := range sessions * tables {
+				_, err := pool.all[i/tables].ExecContext(ctx, fmt.Sprintf("UPDATE t%d SET c0 = %d", i%tables, i))
+				w.must(err)
+			}
+		})
+		w.connect("db-0").expect("SELECT COUNT(*) FROM audit", strconv.Itoa(3*sessions*tables))
+	})
+}
+
+func TestLimitsStopLargeAggregates(t *testing.T) {
+	atSizes(t, []int64{1024}, func(w *world, _ int64) {
+		const statement, raise = "SELECT LENGTH(GROUP_CONCAT(t ORDER BY id DESC)) FROM notes", "SET group_concat_max_len = 1 << 30"
+		for _, kind := range []string{"TEXT", "VARCHAR(1000)"} {
+			w.commits("loading", "DROP TABLE IF EXISTS notes", "CREATE TABLE notes (id INT PRIMARY KEY, t "+kind+")",
+				"INSERT INTO notes SELECT id, LEFT(HEX(body), 960) FROM bulk LIMIT 30000")
+			for _, sessions := range []int{1, 8, 8, 8, 32} {
+				w.survives(fmt.Sprintf("%d sessions on %s", sessions, kind), func(ctx context.Context) {
+					refused := w.together(ctx, sessions, statement, raise)
+					if w.t.Logf("%d were interrupted", refused); sessions == 1 && refused > 0 {
+						w.t.Error("a statement that fits was interrupted")
+					}
+				})
+			}
+		}
 	})
 }

@@ -89,6 +89,9 @@ func (p Paths) PIDFile() string { return filepath.Join(p.Run, "mysqld.pid") }
 // Shortage returns the file that exists while mysqld recovers from an OOM kill.
 func (p Paths) Shortage() string { return filepath.Join(p.Run, "memory-shortage.json") }
 
+// TableCaches returns the file that holds the sizes of the table caches, once they were reduced.
+func (p Paths) TableCaches() string { return filepath.Join(p.Run, "table-caches.json") }
+
 // Settings returns the init container's copy of the settings.
 func (p Paths) Settings() string { return filepath.Join(p.Run, naming.SettingsKey) }
 

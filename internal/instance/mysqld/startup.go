@@ -18,7 +18,7 @@ func splitSettings(s mycnf.Settings) (forFile mycnf.Settings, initFile string, e
 	if err != nil {
 		return s, "", err
 	}
-	statements := []string{mysql.CreateGenerationTable}
+	statements := []string{mysql.CreateGenerationTable, mysql.IgnoreMappedTables}
 	for _, d := range mycnf.GenerationDefaults(s) {
 		statements = append(statements, mysql.SetByGeneration(d.Name, d.Current, d.Legacy))
 	}

@@ -6,7 +6,6 @@ import (
 	"context"
 	"database/sql"
 	"errors"
-	"fmt"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -49,7 +48,8 @@ type guard struct {
 	// sizes holds the sessions of the last reading.
 	sizes map[int64]size
 	// least is the lowest memory usage since it last rose by notableGrowth.
-	least int64
+	least  int64
+	bounds bounds
 	// lowered and trimmed are when the periodic tasks last ran.
 	lowered, trimmed time.Time
 }
@@ -85,33 +85,17 @@ func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
 		return nil
 	}
 	if id := snapshot.GetServer().GetStartId(); id != "" && id != g.startID {
-		g.startID, g.started, g.trimmed, g.sizes = id, time.Now(), time.Now(), nil
+		g.startID, g.started, g.trimmed, g.sizes, g.bounds = id, time.Now(), time.Now(), nil, bounds{}
 	}
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
-	if err := g.freeMemory(ctx); err != nil {
-		return err
+	if used, limit := g.paths.Cgroup.MemoryInUse(), g.paths.Cgroup.MemoryLimit(); limit > 0 {
+		if err := g.freeMemory(ctx, used, limit); err != nil {
+			return err
+		}
+		if err := g.adjustBounds(ctx, used, limit); err != nil { // no reason to pause the checks
+			g.log.V(1).Info("Failed to adjust the limits of mysqld", "err", err.Error())
+		}
 	}
 	return errors.Join(g.lowerClients(ctx), g.watchRecovery(ctx, snapshot.GetServer().GetFeed()), g.trimAccounts(ctx))
-}
-
-func (g *guard) sessions(ctx context.Context) ([]session, error) {
-	rows, err := g.db.QueryContext(ctx, `SELECT PROCESSLIST_ID, THREAD_OS_ID, COALESCE(PROCESSLIST_USER, ''),
-		COALESCE(PROCESSLIST_STATE, ''), PROCESSLIST_COMMAND <=> 'Sleep', CAST(TOTAL_MEMORY AS SIGNED)
-		FROM performance_schema.threads
-		WHERE NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker') AND PROCESSLIST_ID > 0 AND THREAD_OS_ID > 0`)
-	if err != nil {
-		return nil, fmt.Errorf("list sessions: %w", err)
-	}
-	defer func() { _ = rows.Close() }() // rows.Err reports any failure
-	var all []session
-	for rows.Next() {
-		var s session
-		if err := rows.Scan(&s.id, &s.thread, &s.user, &s.state, &s.idle, &s.memory); err != nil {
-			return nil, fmt.Errorf("list sessions: %w", err)
-		}
-		all = append(all, s)
-	}
-	g.addHistory(all)
-	return all, rows.Err()
 }

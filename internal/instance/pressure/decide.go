@@ -27,6 +27,11 @@ const (
 // session is a connection or a scheduled event.
 type session struct {
 	id, memory int64
+	// bounded is the part of its memory that mysqld itself limits.
+	bounded int64
+	// collected is the memory of the values that GROUP_CONCAT sorts, and result what it has yet to allocate for joining
+	// them. KILL has no effect on that step.
+	collected, result int64
 	// thread is the ID of its thread in the operating system.
 	thread      int
 	user, state string
@@ -64,14 +69,22 @@ func (s session) isCommitting() bool {
 	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync")
 }
 
-// excess returns how much memory must be freed. The margin is for the kernel, and for what sessions allocate before
-// they are interrupted.
+// margin is for the kernel, and for what one session allocates before it is interrupted.
+func margin(limit int64) int64 { return min(max(limit/16, 32*miB), 256*miB) }
+
+// excess returns how much memory must be freed.
 func excess(used, limit int64) int64 {
-	margin := min(max(limit/16, 32*miB), 256*miB)
-	if limit == 0 || used <= limit-margin {
+	over := used - (limit - margin(limit))
+	if limit == 0 || over <= 0 {
 		return 0
 	}
-	return used - (limit - margin) + margin/2
+	return over + margin(limit)/2
+}
+
+// resultGrowth returns what GROUP_CONCAT still allocates. Its buffer grows by half at a time, and the old one is kept
+// while it is copied.
+func resultGrowth(collected, longest, built int64) int64 {
+	return max(min(collected, longest)*3/2-built, 0)
 }
 
 // victims returns the sessions to interrupt at a memory usage. An interrupted session frees its memory only when it
@@ -81,12 +94,14 @@ func excess(used, limit int64) int64 {
 func victims(sessions []session, used, limit int64, rising bool) []session {
 	large := slices.DeleteFunc(slices.Clone(sessions), func(s session) bool { return !s.isCandidate(rising) })
 	slices.SortFunc(large, func(a, b session) int { return cmp.Compare(b.memory, a.memory) })
-	var held int64
+	var held, turns int64
 	for _, s := range large {
-		if used += s.expectedGrowth(rising); s.memory > ordinarySession {
+		used, turns = used+s.expectedGrowth(rising), turns+s.turn(rising)
+		if s.memory > ordinarySession {
 			held += s.memory
 		}
 	}
+	used -= min(turns, turnGrowth) // the margin covers it
 	if held < notableGrowth {
 		return nil // the memory is held by the buffer pool or the applier
 	}
@@ -112,16 +127,21 @@ func (s session) expectedRelease(rising bool) int64 {
 	if late {
 		return 0
 	}
-	return s.memory
+	return s.memory + s.result
 }
 
 // expectedGrowth returns the memory that a large session is about to allocate.
 func (s session) expectedGrowth(rising bool) int64 {
-	switch {
-	case s.state == "starting" && s.memory > largeStatement:
+	if s.state == "starting" && s.memory > largeStatement {
 		return min(s.memory, mostGrowth)
-	case rising && s.growing && !s.idle:
-		return min(s.memory, turnGrowth)
+	}
+	return s.turn(rising) + s.result
+}
+
+// turn returns the memory that a session allocates in its next turn on the CPU.
+func (s session) turn(rising bool) int64 {
+	if rising && s.growing && !s.idle {
+		return min(s.memory-s.bounded, turnGrowth)
 	}
 	return 0
 }

@@ -43,6 +43,8 @@ func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 	sorts := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB, growing: true}}, 100)
 	steady := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB}}, 100)
 	small := slices.Repeat([]session{{user: "app", state: "executing", memory: miB, growing: true}}, 300)
+	bounded := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB, bounded: 3*miB + miB/2, growing: true}}, 100)
+	collecting := slices.Repeat([]session{{user: "app", state: "executing", memory: 30 * miB, result: 45 * miB}}, 8)
 	ending := []session{{user: "app", state: "starting", memory: 190 * miB, interrupted: true}, {user: "app", memory: 9 * miB}}
 	for name, c := range map[string]struct {
 		sessions []session
@@ -52,9 +54,11 @@ func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 		"a large literal":   {[]session{{user: "app", state: "starting", memory: 190 * miB}}, false, 1},
 		"one large sort":    {[]session{{user: "app", state: "executing", memory: 250 * miB}}, true, 0},
 		"many steady sorts": {steady, true, 0},
-		"many rising sorts": {sorts, true, 68},
+		"many rising sorts": {sorts, true, 64},
 		"only small sorts":  {small, true, 0},
-		"small and large":   {slices.Concat(sorts[:5], small), true, 177},
+		"small and large":   {slices.Concat(sorts[:5], small), true, 161},
+		"bounded sorts":     {bounded, true, 0},
+		"aggregates":        {collecting, false, 4},
 		"one is ending":     {ending, false, 0},
 		"it ends too late":  {ending, true, 1},
 	} {
@@ -77,6 +81,21 @@ func TestConnectionIsClosedIfItsMemoryOutlivesTheStatement(t *testing.T) {
 	} {
 		if got := killStatement(session{retains: interrupted.at(now.memory).outlives(now.statement)}); got != want {
 			t.Errorf("%+v: got %s, want %s", now, got, want)
+		}
+	}
+}
+
+func TestOneSessionMayUseTheMemoryUpToTheMargin(t *testing.T) {
+	load := []session{{user: "app", state: "update", memory: 120 * miB, growing: true}}
+	if got := victims(load, 475*miB, 512*miB, true); len(got) > 0 {
+		t.Errorf("victims = %v", got)
+	}
+}
+
+func TestResultOfAnAggregateIsBoundedByItsLongestValue(t *testing.T) {
+	for _, c := range [][4]int64{{100, 2, 0, 3}, {100, 1024, 0, 150}, {100, 1024, 60, 90}, {100, 1024, 200, 0}} {
+		if got := resultGrowth(c[0]*miB, c[1]*miB, c[2]*miB); got != c[3]*miB {
+			t.Errorf("%v: got %d MiB", c, got/miB)
 		}
 	}
 }

@@ -41,11 +41,10 @@ func (g *guard) addHistory(sessions []session) {
 }
 
 // freeMemory interrupts the largest client sessions while the container is nearly out of memory.
-func (g *guard) freeMemory(ctx context.Context) error {
-	used, limit := g.paths.Cgroup.MemoryInUse(), g.paths.Cgroup.MemoryLimit()
+func (g *guard) freeMemory(ctx context.Context, used, limit int64) error {
 	g.least = min(g.least, used)
 	rising := used >= g.least+notableGrowth
-	if limit == 0 || excess(used, limit) == 0 && !rising {
+	if excess(used, limit) == 0 && !rising {
 		return nil
 	}
 	sessions, err := g.sessions(ctx)
@@ -55,6 +54,7 @@ func (g *guard) freeMemory(ctx context.Context) error {
 	if rising {
 		g.least = used
 	}
+	g.addAggregates(ctx, sessions)
 	for _, s := range victims(sessions, used, limit, rising) {
 		last := g.sizes[s.id]
 		repeated := time.Since(last.interrupted) < 2*growthWindow

@@ -14,7 +14,7 @@ const (
 	giB = int64(1) << 30
 )
 
-const keyConnections, keyOpenTables, keyDefinitions = "max_connections", "table_open_cache", "table_definition_cache"
+const keyConnections = "max_connections"
 
 // Values that do not depend on the memory limit.
 const (
@@ -43,15 +43,12 @@ func defaults(in Input) []option {
 		number("innodb_buffer_pool_dump_pct", 100),
 		number(keyConnections, b.connections),
 		number("max_user_connections", maxUserConnections(in.Settings, b.connections)),
-		number(keyOpenTables, b.openTables),
-		// Open tables keep their definitions. Once those fill this cache, that of a view is dropped after each use, and every
-		// prepared statement on a view fails with error 1615.
-		number(keyDefinitions, clamp(in.number(keyOpenTables, b.openTables)/4*5, 400, 512<<10)),
 		// A reused thread would pass the low CPU priority of a client on to a replica or to the manager.
 		number("thread_cache_size", 0),
 		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
 		number("binlog_transaction_dependency_history_size", clamp(b.limit/giB*25000, 25000, 1000000)),
 	)
+	out = append(out, tableCaches(in, b)...)
 	out = append(out, temporaryTables(in, b)...)
 	out = append(out, refusals(in)...)
 	out = append(out, containerAware(in.Version)...)

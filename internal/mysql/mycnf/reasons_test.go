@@ -51,7 +51,11 @@ func reasons() []reason {
 			"No account can take the 22 connections that replicas and the instance manager need. From 1Gi on, one gets at least MySQL's 151",
 			"TestUserSQLDoesNotBreakDurability",
 		},
-		{keyOpenTables, "Open tables take memory, so their number follows the limit", "TestLimitsHoldManyOpenTables"},
+		{
+			keyOpenTables, "Open tables take memory, so their number follows the limit and [their size](../sizing.md#table-caches)",
+			"TestLimitsHoldTablesWithTriggers",
+		},
+		{keyTableInstances, "Each of MySQL's 16 instances would hold too few tables of a smaller cache", "TestLimitsKeepTheTablesOfASessionOpen"},
 		{
 			keyDefinitions, "It exceeds `table_open_cache`. Otherwise open tables can fill it, and prepared statements on views fail with error 1615",
 			"TestLimitsHoldManyOpenTables",
@@ -64,8 +68,9 @@ func reasons() []reason {
 				"[files in `/tmp`](../configuration.md#temporary-files)", "TestLimitsHoldManyTemporaryTables",
 		},
 		{
-			keyParser + " " + connectionLimits,
-			"A statement that would get the primary or a replica OOM-killed gets [an error](../sizing.md#errors-instead-of-oom-kills)", limitsTest,
+			keyParser + " connection_memory_limit global_connection_memory_tracking",
+			"A statement that would get the primary or a replica OOM-killed gets [an error](../sizing.md#errors-instead-of-oom-kills). " +
+				"For the same reason, `global_connection_memory_limit` follows the free memory", limitsTest,
 		},
 		{"container_aware", "MySQL 9.7 would size its other threads for the node", volumeTest},
 		{"innodb_redo_log_capacity", "It grows with the memory limit, so that heavy writes do not stall, and stays within an eighth of the volume", volumeTest},

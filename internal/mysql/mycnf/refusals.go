@@ -34,10 +34,8 @@ func refusals(in Input) []option {
 	// A parse tree can be 60 times as large as its statement, and KILL does not interrupt the parser.
 	out := []option{size(keyParser, max(roundDown(b.work()/4*3, miB), leastParser))}
 	if LimitsRows(in.Settings.Config) {
-		// Many sorts allocate faster than the manager can interrupt them. The other two thirds are for what is not counted.
-		total := roundDown(max(b.work(), in.budget().work())/3, miB)
-		out = append(out, size("connection_memory_limit", b.RowChange), size("global_connection_memory_limit", max(total, 3*b.RowChange)),
-			option{"global_connection_memory_tracking", "ON"})
+		// Package pressure sets global_connection_memory_limit from the free memory.
+		out = append(out, size("connection_memory_limit", b.RowChange), option{"global_connection_memory_tracking", "ON"})
 	}
 	return out
 }

@@ -30,6 +30,8 @@ type Input struct {
 	Headroom int64
 	// Shortage is true while mysqld recovers from an OOM kill with a reduced buffer pool.
 	Shortage bool
+	// TableCaches are the sizes to which the caches were reduced because their tables are large, or zero.
+	TableCaches TableCaches
 	// Running holds the options with which the running mysqld was started, if the result is meant for that process.
 	Running map[string]string
 }
