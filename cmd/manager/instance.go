@@ -26,6 +26,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
+	"github.com/keelson-dev/mysql-operator/internal/instance/oversize"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
@@ -75,8 +76,9 @@ func instanceComponents(cfg instance.Config) component.Set {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
 	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
-	guarding := &component.SharedPool{}   // both guards only list and kill sessions
+	guarding := &component.SharedPool{}   // the guards run only short statements
 	throttling := &component.SharedPool{} // only a primary delays commits, and only a replica lags
+	banning, suspect := oversize.New(paths, guarding.DB)
 	return component.Set{
 		accounts.NewService(paths, shared.DB),
 		binloghold.New(paths),
@@ -86,7 +88,8 @@ func instanceComponents(cfg instance.Config) component.Set {
 		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
 		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
-		guarding.From(pressure.New(paths)),
+		banning,
+		guarding.From(pressure.New(paths, suspect)),
 		progress.New(cfg.Cluster),
 		spill.New(paths, guarding.DB),
 		querylog.New(paths),

@@ -310,7 +310,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		observer := m.peers.Observer()
 		defer func() { _ = observer.Close() }() // the components have stopped
 		m.cfg.Components.Run(services, component.Host{
-			Paths: m.cfg.Paths, Latest: m.hub.Latest, Ask: observer.AskRaw, Report: m.hub.Report, Log: m.log,
+			Paths: m.cfg.Paths, Latest: m.hub.Latest, Ask: observer.AskRaw, Peer: observer.Conn, Report: m.hub.Report, Log: m.log,
 		})
 	})
 	next := time.NewTimer(passInterval)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/go-logr/logr"
 	"github.com/prometheus/client_golang/prometheus"
+	"google.golang.org/grpc"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -37,6 +38,8 @@ type Env struct {
 	OpenDB func(account string, maxConns int) (*sql.DB, error)
 	// Ask returns the marker and the GTID sets of another instance of the cluster. It takes at most two seconds.
 	Ask func(ctx context.Context, instance string) (*wire.AskReply, error)
+	// Peer returns a connection to another instance of the cluster, for the services of its components.
+	Peer func(instance string) (*grpc.ClientConn, error)
 	// Report changes what the components add to the following snapshots.
 	Report func(change func(*server.Reports))
 	// Log is named after the component.

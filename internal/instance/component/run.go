@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/go-logr/logr"
+	"google.golang.org/grpc"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
@@ -26,6 +27,7 @@ type Host struct {
 	Paths  layout.Paths
 	Latest func() (*wire.Snapshot, <-chan struct{})
 	Ask    func(ctx context.Context, instance string) (*wire.AskReply, error)
+	Peer   func(instance string) (*grpc.ClientConn, error)
 	Log    logr.Logger
 
 	Report func(change func(*server.Reports))
@@ -59,7 +61,7 @@ func supervise(ctx context.Context, r Registration, host Host, connections *budg
 	for {
 		started := time.Now()
 		dbs := &pools{paths: host.Paths, budget: connections}
-		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, Report: host.Report, Log: log})
+		err := runOnce(ctx, r.Component, Env{Latest: host.Latest, OpenDB: dbs.open, Ask: host.Ask, Peer: host.Peer, Report: host.Report, Log: log})
 		dbs.close()
 		if err == nil {
 			return

@@ -29,6 +29,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
+	"github.com/keelson-dev/mysql-operator/internal/instance/oversize"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
@@ -109,15 +110,17 @@ func runManager(file string) error {
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
-	guarding := &component.SharedPool{} // both guards only list and kill sessions
+	guarding := &component.SharedPool{} // the guards run only short statements
 	throttling := &component.SharedPool{}
+	banning, suspect := oversize.New(cfg.Paths, guarding.DB)
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
 		catchup.New(throttling.DB),
 		collector.New(cfg.Paths),
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		numbering.New(cfg.Paths),
-		guarding.From(pressure.New(cfg.Paths)),
+		banning,
+		guarding.From(pressure.New(cfg.Paths, suspect)),
 		progress.New(s.Cluster),
 		spill.New(cfg.Paths, guarding.DB),
 		querylog.New(cfg.Paths),

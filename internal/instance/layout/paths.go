@@ -92,6 +92,9 @@ func (p Paths) Shortage() string { return filepath.Join(p.Run, "memory-shortage.
 // TableCaches returns the file that holds the sizes of the table caches, once they were reduced.
 func (p Paths) TableCaches() string { return filepath.Join(p.Run, "table-caches.json") }
 
+// Oversize returns the file that holds the size of a statement that gets mysqld OOM-killed.
+func (p Paths) Oversize() string { return filepath.Join(p.Run, "oversize.json") }
+
 // Settings returns the init container's copy of the settings.
 func (p Paths) Settings() string { return filepath.Join(p.Run, naming.SettingsKey) }
 

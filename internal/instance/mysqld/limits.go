@@ -24,11 +24,17 @@ func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, decla
 		// While a pod is resized, the smaller of its old and its new size applies.
 		memory = min(settings.Memory, cmp.Or(enforced, settings.Memory))
 	}
+	caches, _ := readRecord[mycnf.TableCaches](p.TableCaches())
 	return mycnf.Input{
 		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p), TmpSize: tmpSize(p), CPUs: runtime.GOMAXPROCS(0),
 		Unenforced: enforced == 0, Headroom: max(0, enforced-memory), Shortage: layout.Exists(p.Shortage()),
-		TableCaches: storedTableCaches(p),
+		TableCaches: caches, StatementLimit: ReadOversize(p).Ban.Bytes,
 	}
+}
+
+// StoreTableCaches makes sizes the upper bounds of the table caches for the rest of the pod's life.
+func StoreTableCaches(p layout.Paths, sizes mycnf.TableCaches) error {
+	return writeRecord(p.TableCaches(), sizes)
 }
 
 // VolumeSize returns the size of the data volume in bytes, or 0 if it is unknown.

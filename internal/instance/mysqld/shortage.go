@@ -3,7 +3,6 @@
 package mysqld
 
 import (
-	"encoding/json"
 	"fmt"
 	"os"
 
@@ -27,22 +26,11 @@ type Shortage struct {
 
 // ReadShortage returns the record, if there is one.
 func ReadShortage(p layout.Paths) (s Shortage, exists bool) {
-	text, err := os.ReadFile(p.Shortage())
-	exists = err == nil && json.Unmarshal(text, &s) == nil
-	return s, exists
+	return readRecord[Shortage](p.Shortage())
 }
 
 // Write stores the record.
-func (s Shortage) Write(p layout.Paths) error {
-	text, err := json.Marshal(s)
-	if err == nil {
-		err = layout.ReplaceFile(p.Shortage(), text, fileMode)
-	}
-	if err != nil {
-		return fmt.Errorf("record the memory shortage: %w", err)
-	}
-	return nil
-}
+func (s Shortage) Write(p layout.Paths) error { return writeRecord(p.Shortage(), s) }
 
 // EndShortage removes the record, so that the buffer pool returns to its normal size.
 func EndShortage(p layout.Paths) error { return os.RemoveAll(p.Shortage()) }

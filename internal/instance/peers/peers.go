@@ -76,7 +76,8 @@ func (c *Client) Close() error {
 	return errors.Join(errs...)
 }
 
-func (c *Client) conn(instance string) (*grpc.ClientConn, error) {
+// Conn returns the connection to a peer, which the caller must not close.
+func (c *Client) Conn(instance string) (*grpc.ClientConn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if conn := c.conns[instance]; conn != nil {
@@ -138,7 +139,7 @@ func (c *Client) forget(instance string, why error) {
 
 // AskRaw calls Ask on a peer and returns the unparsed reply.
 func (c *Client) AskRaw(ctx context.Context, instance string) (*wire.AskReply, error) {
-	conn, err := c.conn(instance)
+	conn, err := c.Conn(instance)
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +196,7 @@ func Held(reply *wire.AskReply) (held gtid.Set, known bool, err error) {
 
 // CommitEmpty asks the primary of a cluster to commit an empty transaction for each GTID of a set.
 func (c *Client) CommitEmpty(ctx context.Context, primary, clusterUID string, all gtid.Set) error {
-	conn, err := c.conn(primary)
+	conn, err := c.Conn(primary)
 	if err != nil {
 		return err
 	}
@@ -215,7 +216,7 @@ type DonorLease struct {
 
 // LeaseDonor asks a donor to prepare for a clone and waits until it is ready.
 func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, error) {
-	conn, err := c.conn(donor)
+	conn, err := c.Conn(donor)
 	if err != nil {
 		return DonorLease{}, err
 	}

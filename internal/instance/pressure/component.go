@@ -27,9 +27,10 @@ const (
 	retryInterval = time.Second
 )
 
-// New returns the component.
-func New(paths layout.Paths) component.Registration {
-	g := &guard{paths: paths, interruptions: prometheus.NewCounter(prometheus.CounterOpts{
+// New returns the component. It calls suspect with the size of a statement that may get mysqld killed although it is
+// interrupted, and with 0 when none does any more.
+func New(paths layout.Paths, suspect func(bytes int64)) component.Registration {
+	g := &guard{paths: paths, suspect: suspect, interruptions: prometheus.NewCounter(prometheus.CounterOpts{
 		Name: "mysql_instance_memory_interruptions_total",
 		Help: "Client sessions that were interrupted because the container was about to run out of memory.",
 	})}
@@ -38,6 +39,7 @@ func New(paths layout.Paths) component.Registration {
 
 type guard struct {
 	paths         layout.Paths
+	suspect       func(bytes int64)
 	interruptions prometheus.Counter
 	db            *sql.DB
 	log           logr.Logger
@@ -50,6 +52,8 @@ type guard struct {
 	// least is the lowest memory usage since it last rose by notableGrowth.
 	least  int64
 	bounds bounds
+	// suspected is the last argument of suspect.
+	suspected int64
 	// lowered and trimmed are when the periodic tasks last ran.
 	lowered, trimmed time.Time
 }
@@ -85,7 +89,7 @@ func (g *guard) pass(ctx context.Context, snapshot *wire.Snapshot) error {
 		return nil
 	}
 	if id := snapshot.GetServer().GetStartId(); id != "" && id != g.startID {
-		g.startID, g.started, g.trimmed, g.sizes, g.bounds = id, time.Now(), time.Now(), nil, bounds{}
+		g.startID, g.started, g.trimmed, g.sizes, g.bounds, g.suspected = id, time.Now(), time.Now(), nil, bounds{}, 0
 	}
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()

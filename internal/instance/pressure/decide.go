@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 const (
@@ -22,6 +23,10 @@ const (
 	largeStatement, mostGrowth = 128 * miB, 256 * miB
 	// turnGrowth is the most that a session is expected to allocate in one turn on the CPU.
 	turnGrowth = 16 * miB
+	// leastText is the smallest statement that connection_memory_limit can refuse, with some room.
+	leastText = 5 * miB / 2
+	// plainFactor is the memory of a statement with one large value, relative to its text.
+	plainFactor = 7
 )
 
 // session is a connection or a scheduled event.
@@ -32,6 +37,8 @@ type session struct {
 	// collected is the memory of the values that GROUP_CONCAT sorts, and result what it has yet to allocate for joining
 	// them. KILL has no effect on that step.
 	collected, result int64
+	// text is the size of the buffer that holds its statement.
+	text int64
 	// thread is the ID of its thread in the operating system.
 	thread      int
 	user, state string
@@ -144,6 +151,18 @@ func (s session) turn(rising bool) int64 {
 		return min(s.memory-s.bounded, turnGrowth)
 	}
 	return 0
+}
+
+// dangerousStatement returns the size of the smallest running statement that would not fit if it were a JSON document,
+// and that has outgrown a plain value. The JSON parser ignores KILL.
+func dangerousStatement(sessions []session, used, limit int64) (bytes int64) {
+	for _, s := range sessions {
+		isParsed := s.isClient() && !s.idle && !s.isCommitting() && s.text >= leastText && s.memory > plainFactor*s.text
+		if isParsed && excess(used-s.memory+mycnf.DocumentFactor*s.text, limit) > 0 {
+			bytes = min(s.text, cmp.Or(bytes, s.text))
+		}
+	}
+	return bytes
 }
 
 // killStatement returns how to free a session's memory. KILL QUERY has no effect while it waits for its client.

@@ -44,7 +44,7 @@ func (g *guard) addHistory(sessions []session) {
 func (g *guard) freeMemory(ctx context.Context, used, limit int64) error {
 	g.least = min(g.least, used)
 	rising := used >= g.least+notableGrowth
-	if excess(used, limit) == 0 && !rising {
+	if excess(used, limit) == 0 && !rising && g.suspected == 0 {
 		return nil
 	}
 	sessions, err := g.sessions(ctx)
@@ -53,6 +53,10 @@ func (g *guard) freeMemory(ctx context.Context, used, limit int64) error {
 	}
 	if rising {
 		g.least = used
+	}
+	if bytes := dangerousStatement(sessions, used, limit); bytes != g.suspected {
+		g.suspected = bytes
+		g.suspect(bytes)
 	}
 	g.addAggregates(ctx, sessions)
 	for _, s := range victims(sessions, used, limit, rising) {

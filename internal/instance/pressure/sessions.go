@@ -16,7 +16,8 @@ func ofThread(names string) string {
 func (g *guard) sessions(ctx context.Context) ([]session, error) {
 	rows, err := g.db.QueryContext(ctx, `SELECT PROCESSLIST_ID, THREAD_OS_ID, COALESCE(PROCESSLIST_USER, ''),
 		COALESCE(PROCESSLIST_STATE, ''), PROCESSLIST_COMMAND <=> 'Sleep', CAST(TOTAL_MEMORY AS SIGNED), CAST(CONTROLLED_MEMORY AS SIGNED), `+
-		ofThread(`'memory/sql/Blob_mem_storage::storage', 'memory/mysys/TREE'`)+` FROM performance_schema.threads t
+		ofThread(`'memory/sql/Blob_mem_storage::storage', 'memory/mysys/TREE'`)+`, `+ofThread(`'memory/sql/NET::buff'`)+`
+		FROM performance_schema.threads t
 		WHERE NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker') AND PROCESSLIST_ID > 0 AND THREAD_OS_ID > 0`)
 	if err != nil {
 		return nil, fmt.Errorf("list sessions: %w", err)
@@ -25,7 +26,7 @@ func (g *guard) sessions(ctx context.Context) ([]session, error) {
 	var all []session
 	for rows.Next() {
 		var s session
-		if err := rows.Scan(&s.id, &s.thread, &s.user, &s.state, &s.idle, &s.memory, &s.bounded, &s.collected); err != nil {
+		if err := rows.Scan(&s.id, &s.thread, &s.user, &s.state, &s.idle, &s.memory, &s.bounded, &s.collected, &s.text); err != nil {
 			return nil, fmt.Errorf("list sessions: %w", err)
 		}
 		if !g.bounds.sorts {

@@ -6,8 +6,8 @@ package mycnf
 const (
 	// packetPercent is the primary's peak for a statement with one large value, relative to its size.
 	packetPercent = 650
-	// documentFactor is the size of a parsed JSON document with many short values, relative to its text.
-	documentFactor = 45
+	// DocumentFactor is the size of a parsed JSON document with many short values, relative to its text.
+	DocumentFactor = 45
 	// retainedRows is the number of largest row changes that the connections of two replicas keep on the primary.
 	retainedRows = 5
 	// sessionMemory is a connection that sorts with the default buffers.
@@ -42,7 +42,7 @@ func DocumentMemory(limit int64, config map[string]string) (text, needed int64) 
 }
 
 func (b Budget) documentText() int64 {
-	return max(roundDown((b.work()-retainedRows*b.RowChange)/documentFactor, miB), miB)
+	return max(roundDown((b.work()-retainedRows*b.RowChange)/DocumentFactor, miB), miB)
 }
 
 func (in Input) packet() int64 { return min(in.number(keyPacket, defaultPacket), giB) }

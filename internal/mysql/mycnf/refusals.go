@@ -3,6 +3,7 @@
 package mycnf
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 )
@@ -35,7 +36,8 @@ func refusals(in Input) []option {
 	out := []option{size(keyParser, max(roundDown(b.work()/4*3, miB), leastParser))}
 	if LimitsRows(in.Settings.Config) {
 		// Package pressure sets global_connection_memory_limit from the free memory.
-		out = append(out, size("connection_memory_limit", b.RowChange), option{"global_connection_memory_tracking", "ON"})
+		out = append(out, size("connection_memory_limit", min(b.RowChange, cmp.Or(in.StatementLimit, b.RowChange))),
+			option{"global_connection_memory_tracking", "ON"})
 	}
 	return out
 }

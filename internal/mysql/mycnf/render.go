@@ -32,6 +32,8 @@ type Input struct {
 	Shortage bool
 	// TableCaches are the sizes to which the caches were reduced because their tables are large, or zero.
 	TableCaches TableCaches
+	// StatementLimit is the memory limit of a connection after a statement has got mysqld OOM-killed, or 0.
+	StatementLimit int64
 	// Running holds the options with which the running mysqld was started, if the result is meant for that process.
 	Running map[string]string
 }

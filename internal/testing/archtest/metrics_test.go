@@ -48,7 +48,7 @@ func TestMetricsPage(t *testing.T) {
 	}
 	instance.MustRegister(server.Collector(nil, nil))
 	instance.MustRegister(component.Set{
-		binloghold.New(layout.Paths{}), flowcontrol.New(layout.Paths{}), pressure.New(layout.Paths{}), scheduler.New(layout.Paths{}, ""),
+		binloghold.New(layout.Paths{}), flowcontrol.New(layout.Paths{}), pressure.New(layout.Paths{}, nil), scheduler.New(layout.Paths{}, ""),
 		spill.New(layout.Paths{}, nil),
 	}.Collectors()...)
 	database := &declared{t: t}

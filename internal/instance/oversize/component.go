@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package oversize
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+)
+
+const (
+	// checkInterval is how often a suspicion is repeated, and a ban checked for its end.
+	checkInterval = 5 * time.Second
+	// callTimeout bounds a call of a member, and statementTimeout the statements of one pass.
+	callTimeout, statementTimeout = time.Second, time.Minute
+)
+
+// New returns the component, and the function that takes the size of the statement that endangers the local mysqld, or
+// 0 when none does any more. db returns a pool of the manager's account, or nil.
+func New(paths layout.Paths, db func() *sql.DB) (component.Registration, func(bytes int64)) {
+	k := &keeper{paths: paths, db: db, local: make(chan int64, 1), reported: make(chan int64, 1)}
+	return component.Registration{Name: "oversize", Component: k, Services: []server.Service{{
+		Desc: &wire.Oversize_ServiceDesc, Impl: k, Callers: map[string][]string{"Suspect": {naming.IdentityInstance}},
+	}}}, func(bytes int64) { replace(k.local, bytes) }
+}
+
+type keeper struct {
+	wire.UnimplementedOversizeServer
+
+	paths layout.Paths
+	db    func() *sql.DB
+	// local and reported hold the latest size from this instance and from its primary.
+	local, reported chan int64
+	// enforced is the ban that is in effect in the mysqld process with that startID.
+	enforced int64
+	startID  string
+}
+
+// replace puts a value into a channel of capacity 1 without waiting.
+func replace(latest chan int64, value int64) {
+	for {
+		select {
+		case latest <- value:
+			return
+		case <-latest:
+		}
+	}
+}
+
+// Suspect implements wire.OversizeServer.
+func (k *keeper) Suspect(_ context.Context, request *wire.SuspectRequest) (*wire.SuspectReply, error) {
+	replace(k.reported, request.GetStatementBytes())
+	return &wire.SuspectReply{}, nil
+}
+
+// Run implements component.Component.
+func (k *keeper) Run(ctx context.Context, env component.Env) error {
+	tick := time.NewTicker(checkInterval)
+	defer tick.Stop()
+	stored := mysqld.ReadOversize(k.paths)
+	for record, own := stored, int64(0); ; {
+		snapshot, changed := env.Latest()
+		if record != (mysqld.Oversize{}) {
+			record = advance(k.prolong(ctx, record), snapshot, k.fits(), time.Now())
+		}
+		if record.Suspicion.Bytes == 0 {
+			own = 0
+		}
+		if record != stored {
+			if err := record.Write(k.paths); err != nil {
+				return err
+			}
+			stored = record
+		}
+		if err := k.enforce(ctx, env, record.Ban.Bytes, snapshot); err != nil {
+			env.Log.V(1).Info("Failed to change the limit of statements", "err", err.Error())
+		}
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-changed:
+			continue
+		case bytes := <-k.reported:
+			record = suspect(record, bytes, snapshot, time.Now())
+			continue
+		case own = <-k.local:
+		case <-tick.C:
+			if own == 0 {
+				continue
+			}
+		}
+		record = suspect(record, own, snapshot, time.Now())
+		go tellMembers(ctx, env, snapshot, own)
+	}
+}
+
+// fits returns the size of the largest statement that cannot get mysqld killed on its own.
+func (k *keeper) fits() int64 {
+	settings, _ := k.paths.ReadSettings() // the defaults are a good guess
+	text, _ := mycnf.DocumentMemory(k.paths.Cgroup.MemoryLimit(), settings.Config)
+	return text
+}
+
+// tellMembers ignores errors: a member that cannot be reached, or that is of release 0.5.0, is only unprotected.
+func tellMembers(ctx context.Context, env component.Env, s *wire.Snapshot, bytes int64) {
+	ctx, cancel := context.WithTimeout(ctx, callTimeout)
+	defer cancel()
+	var calls sync.WaitGroup
+	defer calls.Wait()
+	for _, member := range s.GetMarker().GetMembers() { // only a primary has any
+		if member.GetName() == s.GetInstance() {
+			continue
+		}
+		calls.Go(func() {
+			if conn, err := env.Peer(member.GetName()); err == nil {
+				_, _ = wire.NewOversizeClient(conn).Suspect(ctx, &wire.SuspectRequest{StatementBytes: bytes})
+			}
+		})
+	}
+}
+
+// prolong extends a ban that has run out if a client still repeats the statement.
+func (k *keeper) prolong(ctx context.Context, r mysqld.Oversize) mysqld.Oversize {
+	db := k.db()
+	if r.Ban.Bytes == 0 || time.Until(r.Ban.Until) > 2*checkInterval || db == nil {
+		return r
+	}
+	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
+	defer cancel()
+	var seconds int64
+	if db.QueryRowContext(ctx, mysql.SecondsSinceRefusal).Scan(&seconds) == nil { // NULL if there was none
+		r.Ban.Until = time.Now().Add(banTime - time.Duration(seconds)*time.Second)
+	}
+	return r
+}
+
+// enforce makes the memory limit of new sessions count their statement. Package online restores the limit afterward.
+func (k *keeper) enforce(ctx context.Context, env component.Env, bytes int64, s *wire.Snapshot) error {
+	if id := s.GetServer().GetStartId(); id != "" && id != k.startID {
+		k.startID, k.enforced = id, 0
+	}
+	db := k.db()
+	if bytes == k.enforced || db == nil || s.GetServer() == nil {
+		return nil
+	}
+	settings, err := k.paths.ReadSettings()
+	if err != nil || !mycnf.LimitsRows(settings.Config) {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, statementTimeout)
+	defer cancel()
+	for _, statement := range mysql.LimitStatements(bytes) {
+		if _, err := db.ExecContext(ctx, statement); err != nil {
+			return fmt.Errorf("%s: %w", statement, err)
+		}
+	}
+	if k.enforced = bytes; bytes == 0 {
+		env.Log.Info("Accepting large statements again")
+		return nil
+	}
+	env.Log.Info("Refusing large statements, because one got mysqld OOM-killed; raise the memory limit or send smaller values",
+		"statementKiB", bytes>>10)
+	return nil
+}
