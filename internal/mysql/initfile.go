@@ -118,18 +118,24 @@ func InitFile(a Accounts) string {
 	return b.String()
 }
 
-// InstallComponents returns the part of an init file that installs the components that are not installed yet. Only a
-// procedure can do that conditionally, and a second INSTALL COMPONENT would log an error at every start.
+// InstallComponents returns the part of an init file that installs the components that are not installed yet. A second
+// INSTALL COMPONENT would log an error at every start.
 func InstallComponents(names []string) string {
 	var b strings.Builder
 	for _, name := range names {
-		fmt.Fprintf(&b, `DROP PROCEDURE IF EXISTS mysql.keelson_install;
+		urn := Quote("file://" + name)
+		b.WriteString(conditionally(`NOT EXISTS (SELECT 1 FROM mysql.component WHERE component_urn = `+urn+`)`, `INSTALL COMPONENT `+urn))
+	}
+	return b.String()
+}
+
+// conditionally returns the part of an init file that runs a statement if a condition holds. Only a procedure can.
+func conditionally(condition, statement string) string {
+	return fmt.Sprintf(`DROP PROCEDURE IF EXISTS mysql.keelson_install;
 DELIMITER $$
-CREATE PROCEDURE mysql.keelson_install() IF NOT EXISTS (SELECT 1 FROM mysql.component WHERE component_urn = %[1]s) THEN INSTALL COMPONENT %[1]s; END IF$$
+CREATE PROCEDURE mysql.keelson_install() IF %s THEN %s; END IF$$
 DELIMITER ;
 CALL mysql.keelson_install();
 DROP PROCEDURE mysql.keelson_install;
-`, Quote("file://"+name))
-	}
-	return b.String()
+`, condition, statement)
 }

@@ -42,7 +42,7 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 	if backup.Timeline == task.ExternalTimeline {
 		definer = func(account string) { accounts.add(ctx, account) }
 		// The dump has no mysql schema, so it gets the time zones that its events may name, and a new cluster's defaults.
-		err = prepareData(ctx, server.DB, mysql.RecordGeneration()...)
+		err = prepareData(ctx, server.DB, append(mysql.RecordGeneration(), "SET GLOBAL character_set_server = "+mysql.DefaultCharset)...)
 	} else {
 		added = nil // the dump replaces the tables that list them
 	}

@@ -88,7 +88,8 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	if err := l.recordShortage(); err != nil {
 		return nil, err
 	}
-	if err := l.prepare(credentials, id); err != nil {
+	options, err := l.prepare(credentials, id)
+	if err != nil {
 		return nil, err
 	}
 	flags := mycnf.SafetyFlags(mycnf.Server{
@@ -102,7 +103,7 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	config := mysql.Config{
 		Socket: l.Paths.Socket(), User: naming.AccountManager, Password: credentials.Manager, Prefix: naming.AccountPrefix,
 	}
-	s, err := l.start(flags, config)
+	s, err := l.start(append(flags, options...), config)
 	if err != nil {
 		return nil, err
 	}
@@ -111,32 +112,34 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	return s, nil
 }
 
-// prepare writes the files that mysqld reads at startup.
-func (l *Launcher) prepare(c layout.Credentials, id Identity) error {
+// prepare writes the files that mysqld reads at startup, and returns the options that depend on the data.
+func (l *Launcher) prepare(c layout.Credentials, id Identity) ([]string, error) {
 	settings, err := l.settings()
 	if err != nil {
-		return err
+		return nil, err
 	}
 	settings, statements, err := splitSettings(settings)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	cnf, err := mycnf.Render(ConfigInput(l.Paths, settings, l.Version, l.MemoryLimit))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	if err := os.WriteFile(l.Paths.MyCnf(), cnf, fileMode); err != nil {
-		return fmt.Errorf("write my.cnf: %w", err)
+		return nil, fmt.Errorf("write my.cnf: %w", err)
 	}
 	if l.Version.Series() == version.Series80 {
 		statements = mysql.InitFile80(Accounts(c)) + statements
 	}
+	options, keepCharset := charsetOf(l.Paths.Datadir(), settings)
+	statements += keepCharset
 	// Last, because the server skips everything after a component that the image lacks.
 	statements += mysql.InstallComponents(mycnf.Components(l.Version, settings.Components))
 	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))+statements), fileMode); err != nil {
-		return fmt.Errorf("write init file: %w", err)
+		return nil, fmt.Errorf("write init file: %w", err)
 	}
-	return errors.Join(numberBinlogs(l.Paths.Datadir()), WriteAuto(l.Paths.Datadir(), id))
+	return options, errors.Join(numberBinlogs(l.Paths.Datadir()), WriteAuto(l.Paths.Datadir(), id))
 }
 
 // Accounts returns the accounts that every server has, with these passwords.
@@ -202,7 +205,8 @@ func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 	if err != nil {
 		return err
 	}
-	args := slices.Concat(mycnf.InitializeFlags(l.paths(dir, "", "")), mycnf.FixedFlags(settings), mycnf.CollationFlags(settings))
+	args := slices.Concat(mycnf.InitializeFlags(l.paths(dir, "", "")), mycnf.FixedFlags(settings),
+		mycnf.CollationFlags(settings, mysql.DefaultCharset))
 	if first != "" {
 		path := l.Paths.InitFile()
 		if err := os.WriteFile(path, []byte(first), fileMode); err != nil {

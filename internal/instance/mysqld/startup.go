@@ -4,8 +4,10 @@ package mysqld
 
 import (
 	"maps"
+	"path/filepath"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
@@ -35,4 +37,19 @@ func splitSettings(s mycnf.Settings) (forFile mycnf.Settings, initFile string, e
 		delete(s.Config, "loose_"+option)
 	}
 	return s, strings.Join(statements, ";\n") + ";\n", nil
+}
+
+// charsetOf returns the options that give the server the character set of the settings, or else the one that the data
+// records. Data without either has the default of the build, which initFile records if another image could change it.
+func charsetOf(datadir string, s mycnf.Settings) (options []string, initFile string) {
+	var recorded string
+	for _, charset := range []string{mysql.OlderCharset, mysql.DefaultCharset} {
+		if layout.Exists(filepath.Join(datadir, mysql.CharsetFile(charset))) {
+			recorded = charset
+		}
+	}
+	if options = mycnf.CollationFlags(s, recorded); len(options) == 0 {
+		initFile = mysql.KeepOlderCharset()
+	}
+	return options, initFile
 }

@@ -61,14 +61,3 @@ func FixedFlags(s Settings) []string {
 	}
 	return formatFlags(out)
 }
-
-// CollationFlags returns the options that decide the collation of a database that is created during initialization.
-func CollationFlags(s Settings) []string {
-	var out []option
-	for _, name := range []string{"character_set_server", "collation_server"} {
-		if value, _ := Value(s.Config, name); value != "" {
-			out = append(out, option{name, value})
-		}
-	}
-	return formatFlags(out)
-}

@@ -127,7 +127,7 @@ func (j *job) clearSystemTables(ctx context.Context) error {
 		`SELECT CONCAT('DROP USER ', QUOTE(User), '@', QUOTE(Host)) FROM mysql.user
 			WHERE User NOT LIKE 'mysql.%' AND User <> '` + naming.AccountManager + `'`,
 		`SELECT CONCAT('DROP TABLE mysql.', TABLE_NAME) FROM information_schema.TABLES
-			WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME RLIKE '^keelson_[a-z_]+$'`,
+			WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME RLIKE '^keelson_[a-z0-9_]+$'`,
 	} {
 		further, err := outside.Column(ctx, j.db, query)
 		if err != nil {

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package mysql
+
+import "fmt"
+
+const (
+	// DefaultCharset is the character set of new data, and the default of most builds of MySQL.
+	DefaultCharset = "utf8mb4"
+	// OlderCharset is the default of the others, such as conda-forge's.
+	OlderCharset = "utf8mb3"
+)
+
+// charsetTable is the prefix of an empty table whose name records the default character set of the data (ADR 0090).
+const charsetTable = "keelson_charset_"
+
+func recordCharset(charset string) string {
+	return `CREATE TABLE IF NOT EXISTS mysql.` + charsetTable + charset +
+		` (id INT PRIMARY KEY) ENGINE = InnoDB TABLESPACE = innodb_file_per_table`
+}
+
+// CharsetFile returns the file, relative to the data directory, that exists if the data records that character set.
+func CharsetFile(charset string) string { return "mysql/" + charsetTable + charset + ".ibd" }
+
+// KeepOlderCharset returns the part of an init file that records OlderCharset if the server has it. Without the record,
+// another image would change it.
+func KeepOlderCharset() string {
+	return conditionally(fmt.Sprintf(`@@GLOBAL.character_set_server IN ('utf8', %s)`, Quote(OlderCharset)), recordCharset(OlderCharset))
+}
