@@ -20,7 +20,7 @@ const keyBufferPool = "innodb_buffer_pool_size"
 func checkedEntries(s *mysqlv1.MySQLClusterSpec) []mycnf.Entry {
 	entries, _ := mycnf.Parse(s.MySQL.Config, s.MySQL.MyCnf)
 	return slices.DeleteFunc(entries, func(e mycnf.Entry) bool {
-		return mycnf.Owned(e.Name) || e.Loose && e.Name != keyBufferPool
+		return mycnf.Owned(e.Name) || e.NeedsKeyring() || e.Loose && e.Name != keyBufferPool
 	})
 }
 
@@ -36,7 +36,7 @@ func variableError(e mycnf.Entry, message string) *field.Error {
 // validateVariables rejects settings with which mysqld cannot run. An earlier release accepted them, so an update is
 // refused only for the errors that it introduces.
 func validateVariables(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
-	var errs field.ErrorList
+	errs := keyringErrors(s)
 	for _, e := range checkedEntries(s) {
 		if problem := variableProblem(s, e.Name); problem != "" {
 			errs = append(errs, variableError(e, problem+variableRemedy(Series(s), e.Name)))
@@ -50,8 +50,24 @@ func validateVariables(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
 	return errs
 }
 
+// keyringErrors rejects encryption by MySQL, also with the prefix loose_, which hides only an unknown name.
+func keyringErrors(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
+	var errs field.ErrorList
+	entries, _ := mycnf.Parse(s.MySQL.Config, s.MySQL.MyCnf)
+	for _, e := range entries {
+		if e.NeedsKeyring() {
+			errs = append(errs, variableError(e, e.Name+" needs a MySQL keyring, which the operator does not set up; "+
+				"remove it, and use a StorageClass that encrypts its volumes"))
+		}
+	}
+	return errs
+}
+
 // variableProblem returns why mysqld would certainly not start with a key, or "".
 func variableProblem(s *mysqlv1.MySQLClusterSpec, key string) string {
+	if mycnf.NeedsOtherBuild(key) && s.Image == "" {
+		return "the official MySQL image is built without " + key + ", so mysqld would not start"
+	}
 	series := Series(s)
 	switch mycnf.Lookup(series, key) {
 	case mycnf.PresenceRemoved:
@@ -96,7 +112,10 @@ func variableWarnings(s *mysqlv1.MySQLClusterSpec) []string {
 	var out []string
 	series := Series(s)
 	for _, e := range checkedEntries(s) {
-		if mycnf.Lookup(series, e.Name) == mycnf.PresenceUnknown && !catalogCovers(s) {
+		if mycnf.NeedsOtherBuild(e.Name) && s.Image != "" {
+			out = append(out, "spec.mysql: the official MySQL image is built without "+e.Name+
+				", and mysqld will not start unless this image has it; remove it")
+		} else if mycnf.Lookup(series, e.Name) == mycnf.PresenceUnknown && !catalogCovers(s) {
 			out = append(out, fmt.Sprintf("spec.mysql: %s is not a known variable of MySQL %s, and mysqld will not start unless this image has it%s",
 				e.Name, series, variableRemedy(series, e.Name)))
 		}

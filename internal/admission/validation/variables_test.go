@@ -31,6 +31,12 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 		"unknown, custom image":   {withVariable("9.7.4", custom, "userstat", "ON"), "", "userstat is not a known variable"},
 		"of a plugin":             {withVariable("9.7.4", "", "connection_control_min_connection_delay", "2000"), "", ""},
 		"of a component":          {withVariable("9.7.4", "", "validate_password.length", "12"), "", ""},
+		"table encryption":        {withVariable("9.7.4", "", "default_table_encryption", "ON"), "needs a MySQL keyring", ""},
+		"no table encryption":     {withVariable("9.7.4", "", "default_table_encryption", "off"), "", ""},
+		"redo log encryption":     {withVariable("8.4.2", custom, "innodb-redo-log-encrypt", "1"), "a StorageClass that encrypts", ""},
+		"keyring plugin":          {withVariable("8.4.2", "", "keyring_file_data", "/k"), "needs a MySQL keyring", ""},
+		"build option":            {withVariable("9.7.4", "", "innodb_numa_interleave", "OFF"), "is built without innodb_numa_interleave", ""},
+		"build option, own image": {withVariable("9.7.4", custom, "innodb_numa_interleave", "ON"), "", "unless this image has it"},
 		"pool above the limit":    {withVariable("9.7.4", "", keyBufferPool, "2G"), "does not fit into the memory limit of 1Gi", "set at least 4352Mi"},
 		"pool close to the limit": {withVariable("9.7.4", "", keyBufferPool, "896M"), "", "set at least 2"},
 		"pool that fits":          {withVariable("9.7.4", "", keyBufferPool, "192M"), "", ""},
@@ -51,6 +57,7 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 func TestStoredClusterWithImpossibleVariablesStaysEditable(t *testing.T) {
 	stored := withVariable("9.7.4", "", "default_authentication_plugin", "mysql_native_password")
 	stored.Spec.MySQL.Config[keyBufferPool] = "2G"
+	stored.Spec.MySQL.MyCnf = "default_table_encryption = ON\ninnodb_numa_interleave = ON"
 	if errs := Validate(stored); len(errs) > 0 {
 		t.Errorf("the stored cluster would not be reconciled: %v", errs)
 	}
@@ -71,5 +78,18 @@ func TestVariablesInOptionFileAreChecked(t *testing.T) {
 	errs := ValidateCreate(c)
 	if len(errs) != 1 || errs[0].Field != "spec.mysql.myCnf" || !strings.Contains(errs[0].Detail, "query_cache_size") {
 		t.Errorf("errors = %v, want one for query_cache_size", errs)
+	}
+}
+
+func TestPrefixesDoNotHideAMissingKeyring(t *testing.T) {
+	for line, refused := range map[string]bool{
+		"loose-innodb-undo-log-encrypt": true, "enable-default-table-encryption": true, "loose-keyring-migration-host = x": true,
+		"skip-innodb-undo-log-encrypt": false, "loose-keyring-file-data = /k": false, "loose-innodb-numa-interleave": false,
+	} {
+		c := valid()
+		c.Spec.MySQL.MyCnf = line
+		if errs := ValidateCreate(c); (len(errs) > 0) != refused {
+			t.Errorf("%s: errors = %v", line, errs)
+		}
 	}
 }

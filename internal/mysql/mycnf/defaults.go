@@ -2,11 +2,7 @@
 
 package mycnf
 
-import (
-	"strconv"
-
-	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
-)
+import "strconv"
 
 const (
 	kiB = int64(1) << 10
@@ -51,7 +47,6 @@ func defaults(in Input) []option {
 	out = append(out, tableCaches(in, b)...)
 	out = append(out, temporaryTables(in, b)...)
 	out = append(out, refusals(in)...)
-	out = append(out, containerAware(in.Version)...)
 	out = append(out, defaults80(in.Version)...)
 	return append(
 		append(out, diskLimits(in.VolumeSize)...),
@@ -76,15 +71,6 @@ func maxUserConnections(s Settings, connections int64) int64 {
 		connections = n
 	}
 	return max(connections-ReservedConnections, connections/2, 0)
-}
-
-// containerAware makes the server size itself by the container instead of the node. 8.4 lacks the variable.
-// server_memory would do the same, but stops mysqld if the limit exceeds the node's memory.
-func containerAware(v version.MySQL) []option {
-	if v.Compare(version.MySQL{Major: 9, Minor: 7}) < 0 {
-		return nil
-	}
-	return []option{{"container_aware", "ON"}}
 }
 
 func clamp(n, low, high int64) int64 { return min(max(n, low), high) }

@@ -160,6 +160,7 @@ func OwnValues() map[string][]string {
 }
 
 // ownElsewhere lists the operator's values that are the server's defaults, old names, or other groups of flags.
+// container_aware=ON is not set, but the sizes follow the container as it asks.
 func ownElsewhere() []option {
 	var out []option
 	for pair := range strings.FieldsSeq(`binlog_format=ROW log_bin=ON log_slave_updates=ON slave_preserve_commit_order=ON

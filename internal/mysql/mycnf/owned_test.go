@@ -55,9 +55,8 @@ func TestEverySafetyFlagIsOwned(t *testing.T) {
 
 func TestDefaultsAreNotOwned(t *testing.T) {
 	for _, o := range defaults(Input{Version: v97(), MemoryLimit: giB}) {
-		switch o.name {
-		case "log_error_services", "container_aware":
-			continue // the manager parses the log; memory follows from the limit
+		if o.name == "log_error_services" {
+			continue // the manager parses the log
 		}
 		if Owned(o.name) {
 			t.Errorf("%s is owned, so it belongs on the command line", o.name)
@@ -162,7 +161,7 @@ func page() string {
 		}
 		b.WriteString(" |\n")
 	}
-	b.WriteString("\nThe table is for MySQL 9.7, 64 CPUs and a `/tmp` of at least 8 GiB. Only 9.7 has `container_aware`.\n")
+	b.WriteString("\nThe table is for MySQL 9.7, 64 CPUs and a `/tmp` of at least 8 GiB.\n")
 	b.WriteString(pageByVolume())
 	b.WriteString(pageOfReasons())
 	b.WriteString(pageOwned)
@@ -227,6 +226,10 @@ const pageOwned = `
 - Admission rejects a variable that the series has removed or does not accept in an option file, and a buffer pool that does
   not fit into the memory limit. An unknown name is rejected too, but only causes a warning with a custom image or with a patch
   release after 8.0.32, 8.4.2 or 9.7.4. Variables of plugins and components, and options with the prefix loose, are not checked.
+- Admission rejects what needs a keyring: ` + "`default_table_encryption`" + `, ` + "`innodb_redo_log_encrypt`" + `,
+  ` + "`innodb_undo_log_encrypt`" + ` and ` + "`keyring_*`" + `. Use a StorageClass that encrypts instead.
+- It also rejects ` + "`innodb_numa_interleave`" + ` and the debug options, which the official image lacks, and warns of them with
+  a custom image. A cluster that already has a rejected setting can still be edited.
 - A component's variable, such as ` + "`validate_password.policy`" + `, takes effect only where the component is installed. Run
   ` + "`INSTALL COMPONENT`" + ` on each instance, because it is not replicated.
 - ` + "`SET GLOBAL`" + ` and ` + "`SET PERSIST`" + ` are reverted for the dynamic variables that the spec or a default sets. Otherwise they

@@ -72,7 +72,6 @@ func reasons() []reason {
 			"A statement that would get the primary or a replica OOM-killed gets [an error](../sizing.md#errors-instead-of-oom-kills). " +
 				"For the same reason, `global_connection_memory_limit` follows the free memory", limitsTest,
 		},
-		{"container_aware", "MySQL 9.7 would size its other threads for the node", volumeTest},
 		{"innodb_redo_log_capacity", "It grows with the memory limit, so that heavy writes do not stall, and stays within an eighth of the volume", volumeTest},
 		{"innodb_max_undo_log_size", "Each of the two undo tablespaces could keep 1 GiB of a small volume", volumeTest},
 		{"innodb_temp_data_file_path", "The file could fill the volume, and shrinks only at a restart", harmTest},
