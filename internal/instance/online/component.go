@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/pagecache"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -60,6 +61,8 @@ type applier struct {
 
 	service *service
 	process *process
+	// cache makes room for a lower memory limit, which may follow a request for a smaller size.
+	cache pagecache.Releaser
 	// logged is the last error that was logged.
 	logged string
 }
@@ -75,8 +78,9 @@ func (a *applier) Run(ctx context.Context, env component.Env) error {
 	}
 	for {
 		err := a.pass(ctx, env, variables{db})
+		a.cache.Continue(ctx)
 		wait := checkInterval
-		if errors.Is(err, errResizing) || a.service.pending() != nil || a.service.wantsFlush() {
+		if errors.Is(err, errResizing) || a.isBusy() {
 			wait = busyInterval
 		}
 		if ctx.Err() == nil {
@@ -89,6 +93,11 @@ func (a *applier) Run(ctx context.Context, env component.Env) error {
 		case <-a.service.changed:
 		}
 	}
+}
+
+// isBusy reports whether the operator is waiting for a change.
+func (a *applier) isBusy() bool {
+	return a.service.pending() != nil || a.service.wantsFlush() || a.cache.Active()
 }
 
 // report logs a new error, and tells the operator about reverted variables and the progress of a resize.
@@ -145,6 +154,8 @@ func (a *applier) applyLatest(ctx context.Context, env component.Env, release ve
 		reply := replyFor(err)
 		if err == nil {
 			env.Log.Info("Applied new settings without a restart")
+			// Before the reply, at which the operator lowers the limit.
+			a.cache = pagecache.Start(ctx, a.Paths.Cgroup, r.message.GetMemoryBytes(), a.Paths.Data, a.Paths.Tmp)
 		} else if reply.GetState() != wire.SettingsState_SETTINGS_STATE_IN_PROGRESS {
 			// Undo the part that was accepted before the operator learns the result.
 			err = errors.Join(err, a.converge(ctx, release, stored))

@@ -32,6 +32,12 @@ func (d Dir) MemoryInUse() int64 {
 	return used
 }
 
+// MemoryUsage returns all memory that is charged to the cgroup, including the page cache, or 0 if it is unknown.
+func (d Dir) MemoryUsage() int64 {
+	used, _ := sum(d.read("memory.current", "memory/memory.usage_in_bytes"), "")
+	return used
+}
+
 // MemoryKills returns the number of OOM kills, or 0 if it is unknown. With v2 the kubelet usually has the whole
 // container killed and reports that itself (see singleProcessOOMKill).
 func (d Dir) MemoryKills() int64 {

@@ -26,6 +26,11 @@ func FreePrefix(f *os.File, bytes int64) error {
 	return unix.Fallocate(int(f.Fd()), unix.FALLOC_FL_PUNCH_HOLE|unix.FALLOC_FL_KEEP_SIZE, 0, bytes)
 }
 
+// DropCache frees the clean pages of a file in the page cache.
+func DropCache(f *os.File) error {
+	return unix.Fadvise(int(f.Fd()), 0, 0, unix.FADV_DONTNEED)
+}
+
 // BlockSize returns the unit of the sizes of a file system.
 func BlockSize(s *unix.Statfs_t) int64 {
 	return s.Bsize

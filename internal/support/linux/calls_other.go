@@ -21,6 +21,9 @@ func SyncData(*os.File) error { return errors.ErrUnsupported }
 // FreePrefix frees the first bytes of a file, and keeps its size.
 func FreePrefix(*os.File, int64) error { return errors.ErrUnsupported }
 
+// DropCache frees the clean pages of a file in the page cache.
+func DropCache(*os.File) error { return errors.ErrUnsupported }
+
 // BlockSize returns the unit of the sizes of a file system.
 func BlockSize(s *unix.Statfs_t) int64 { return int64(s.Bsize) }
 
