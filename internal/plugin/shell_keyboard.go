@@ -3,6 +3,7 @@
 package plugin
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -16,7 +17,7 @@ import (
 // Keys of the mysql client's line editor, libedit.
 const (
 	keyComplete = "\x1b[Z" // Shift-Tab, see editorScript
-	keyQuote    = '\x16'   // Ctrl-V
+	keyQuote    = "\x16"   // Ctrl-V
 	// keysQuit erases the line and ends the input. The client discards an unfinished statement.
 	keysQuit = "\x15\x04"
 )
@@ -59,7 +60,7 @@ type keyboard struct {
 
 	partial []byte // the start of a character
 	pending []byte
-	last    byte
+	quoting bool // the next key is meant literally
 	err     error
 }
 
@@ -88,12 +89,10 @@ func (k *keyboard) next() {
 	case utf8.FullRune(k.partial):
 		k.pending, k.err = append(k.pending, keysQuit...), io.EOF
 		close(k.refused)
-	case string(text) == "\t" && k.last != keyQuote && k.clock.Since(start) >= keyPause:
+	case string(text) == "\t" && !k.quoting && k.clock.Since(start) >= keyPause:
 		k.pending = []byte(keyComplete)
 	}
-	if n > 0 {
-		k.last = chunk[n-1]
-	}
+	k.quoting = bytes.HasSuffix(text, []byte(keyQuote))
 }
 
 // validPrefix returns the length of the complete UTF-8 characters at the start of text.

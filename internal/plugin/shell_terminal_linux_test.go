@@ -92,9 +92,9 @@ func (u *terminalSession) await(t *testing.T, text string) {
 }
 
 // runInPod runs a command as a container runtime does: in a terminal of its own, and without a locale.
-func runInPod(t *testing.T, path string, command []string, in io.Reader, out io.Writer) error {
+func runInPod(ctx context.Context, t *testing.T, path string, command []string, in io.Reader, out io.Writer) error {
 	t.Helper()
-	ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	outside, inside := openTerminal(t)
 	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
@@ -115,15 +115,16 @@ type slowTypist struct{ stillClock }
 
 func (slowTypist) Since(time.Time) time.Duration { return time.Second }
 
-// interactive starts `kubectl mysql shell`. The pod's programs are first looked for in path.
+// interactive resets the table people and starts `kubectl mysql shell`. The pod's programs are first looked for in path.
 func (s shellServer) interactive(t *testing.T, path string) *terminalSession {
 	t.Helper()
+	s.Query(t, people)
 	return startSession(t, func(in *os.File, out io.Writer) ran {
-		run := func(_ context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {
+		run := func(ctx context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {
 			for i, arg := range p.Command {
 				p.Command[i] = s.local.Replace(arg)
 			}
-			return runInPod(t, path, p.Command, p.In, io.MultiWriter(p.Out, out))
+			return runInPod(ctx, t, path, p.Command, p.In, io.MultiWriter(p.Out, out))
 		}
 		return runTool(t, Tool{Exec: run, Clock: slowTypist{}}, healthy(), in, "shell", "orders")
 	})
@@ -152,57 +153,50 @@ func (s shellServer) typesText(t *testing.T, u *terminalSession, text string) {
 
 func TestShellInTerminalSendsTextUnchangedOrNotAtAll(t *testing.T) {
 	s, bin := startShellServer(t), mysqld.Bin(t)
-	for name, test := range map[string]func(*testing.T){
-		"any character": func(t *testing.T) {
-			s.typesText(t, s.interactive(t, bin), "é😀\tx\u0080\u0085\u009f\u00a0\u00ad\u200d\ufffd")
-		},
-		"a long line while a statement runs": func(t *testing.T) {
-			u, long := s.interactive(t, bin), strings.Repeat("é\t", 3000)
-			u.await(t, promptEnd)
-			u.send(t, "SELECT 6*7; DO SLEEP(1);\r")
-			u.await(t, " 42 |")
-			u.send(t, "INSERT people VALUES ('"+long+"');\r")
-			u.await(t, "1 row affected")
-			s.mustHavePeople(t, "Zoë\n日本語\n"+long)
-			u.send(t, "quit\r")
-			<-u.ended
-		},
-		"the Tab key completes": func(t *testing.T) {
-			u := s.interactive(t, bin)
-			u.await(t, promptEnd)
-			u.send(t, "SELECT * FROM peop")
-			u.await(t, "peop")
-			u.send(t, "\t")
-			u.await(t, "le")
-			u.send(t, ";\rquit\r")
-			u.await(t, "Zoë")
-			<-u.ended
-		},
-		"a Latin-1 terminal": func(t *testing.T) {
-			u := s.interactive(t, bin)
-			u.await(t, promptEnd)
-			u.send(t, "INSERT people VALUES ('before');\rDELETE FROM people\rWHERE name LIKE '\xe9%';\r")
-			mustContain(t, (<-u.ended).reported, "Set the terminal to UTF-8")
-			s.mustHavePeople(t, "Zoë\n日本語\nbefore")
-		},
-		"an image without a UTF-8 locale": func(t *testing.T) {
-			// The C library of this machine may have C.UTF-8 built in.
-			dir := t.TempDir()
-			if err := os.WriteFile(filepath.Join(dir, "wc"), []byte("#!/bin/sh\nLC_ALL=C exec /usr/bin/wc \"$@\"\n"), 0o700); err != nil {
-				t.Fatal(err)
-			}
-			u := s.interactive(t, dir+":"+bin)
-			u.await(t, "The image has no UTF-8 locale")
-			if r := <-u.ended; r.err == nil {
-				t.Error("the shell reported success")
-			}
-		},
-	} {
-		t.Run(name, func(t *testing.T) {
-			s.Query(t, people)
-			test(t)
-		})
-	}
+	t.Run("any character", func(t *testing.T) {
+		s.typesText(t, s.interactive(t, bin), "é😀\tx\u0080\u0085\u009f\u00a0\u00ad\u200d\ufffd")
+	})
+	t.Run("a long line while a statement runs", func(t *testing.T) {
+		u, long := s.interactive(t, bin), strings.Repeat("é\t", 3000)
+		u.await(t, promptEnd)
+		u.send(t, "SELECT 6*7; DO SLEEP(1);\r")
+		u.await(t, " 42 |")
+		u.send(t, "INSERT people VALUES ('"+long+"');\r")
+		u.await(t, "1 row affected")
+		s.mustHavePeople(t, "Zoë\n日本語\n"+long)
+		u.send(t, "quit\r")
+		<-u.ended
+	})
+	t.Run("the Tab key completes", func(t *testing.T) {
+		u := s.interactive(t, bin)
+		u.await(t, promptEnd)
+		u.send(t, "SELECT * FROM peop")
+		u.await(t, "peop")
+		u.send(t, "\t")
+		u.await(t, "le")
+		u.send(t, ";\rquit\r")
+		u.await(t, "Zoë")
+		<-u.ended
+	})
+	t.Run("a Latin-1 terminal", func(t *testing.T) {
+		u := s.interactive(t, bin)
+		u.await(t, promptEnd)
+		u.send(t, "INSERT people VALUES ('before');\rDELETE FROM people\rWHERE name LIKE '\xe9%';\r")
+		mustContain(t, (<-u.ended).reported, "Set the terminal to UTF-8")
+		s.mustHavePeople(t, "Zoë\n日本語\nbefore")
+	})
+	t.Run("an image without a UTF-8 locale", func(t *testing.T) {
+		// The C library of this machine may have C.UTF-8 built in.
+		dir := t.TempDir()
+		if err := os.WriteFile(filepath.Join(dir, "wc"), []byte("#!/bin/sh\nLC_ALL=C exec /usr/bin/wc \"$@\"\n"), 0o700); err != nil {
+			t.Fatal(err)
+		}
+		u := s.interactive(t, dir+":"+bin)
+		u.await(t, "The image has no UTF-8 locale")
+		if r := <-u.ended; r.err == nil {
+			t.Error("the shell reported success")
+		}
+	})
 }
 
 // TestPrintedClientCommandsSendTextUnchanged runs the commands that users copy, with the connection options replaced.
@@ -225,7 +219,7 @@ func TestPrintedClientCommandsSendTextUnchanged(t *testing.T) {
 				if _, err := term.MakeRaw(int(in.Fd())); err != nil { // as kubectl does
 					return ran{err: err}
 				}
-				return ran{err: runInPod(t, mysqld.Bin(t), command, in, out)}
+				return ran{err: runInPod(t.Context(), t, mysqld.Bin(t), command, in, out)}
 			}), "é😀\tx")
 		})
 	}
