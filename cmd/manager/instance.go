@@ -31,6 +31,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
@@ -72,13 +73,15 @@ func runInstance(args []string) error {
 }
 
 // instanceComponents constructs the components that run beside the manager's loop. Register new ones here.
-func instanceComponents(cfg instance.Config) component.Set {
+func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
 	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
 	guarding := &component.SharedPool{}   // the guards run only short statements
 	throttling := &component.SharedPool{} // only a primary delays commits, and only a replica lags
 	banning, suspect := oversize.New(paths, guarding.DB)
+	keeper := room.New(paths.Cgroup, guarding.DB)
+	settings := online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit, Room: keeper}
 	return component.Set{
 		accounts.NewService(paths, shared.DB),
 		binloghold.New(paths),
@@ -87,17 +90,18 @@ func instanceComponents(cfg instance.Config) component.Set {
 		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
 		numbering.New(paths),
-		shared.From(online.New(online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit})),
+		shared.From(online.New(settings)),
 		banning,
 		guarding.From(pressure.New(paths, suspect)),
 		progress.New(cfg.Cluster),
 		spill.New(paths, guarding.DB),
 		querylog.New(paths),
 		restore.NewService(),
+		keeper.Registration(),
 		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
-	}
+	}, keeper
 }
 
 func instanceConfig() (instance.Config, error) {
@@ -118,7 +122,8 @@ func instanceConfig() (instance.Config, error) {
 	}
 	extra, _ := strconv.ParseUint(os.Getenv(naming.EnvExtraGrace), 10, 31) // 0 if unset, and the maximum if too large
 	cfg.Timeouts.ExtraGrace = time.Duration(extra) * time.Second
-	cfg.Version, cfg.Components = version, instanceComponents(cfg)
+	cfg.Version = version
+	cfg.Components, cfg.Room = instanceComponents(cfg)
 	cfg.BootID, errs[1] = instance.ReadBootID(os.Getenv(naming.EnvPodUID))
 	return cfg, errors.Join(errs[:]...)
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -40,6 +41,8 @@ type Config struct {
 	MysqldOptions []string
 	// Routers holds the router's checks, which the routing component records.
 	Routers *drain.Routers
+	// Room makes room in memory for a clone or a dump. It may be nil.
+	Room *room.Keeper
 	// Components run beside the manager's loop.
 	Components component.Set
 	Log        logr.Logger

@@ -12,6 +12,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
@@ -81,7 +82,11 @@ func (m *Manager) isDonor() bool {
 // LendClone keeps this instance ready as a clone donor until ctx is canceled or its role needs it. A replica's applier
 // is stopped meanwhile: with parallel workers it deadlocks with the clone when DDL arrives, until the clone session is
 // killed. That session is killed however the call returns, and the loop restarts the applier.
-func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error {
+func (m *Manager) LendClone(ctx context.Context, req *wire.LendCloneRequest, ready func(settings map[string]string) error) error {
+	recipient, work := req.GetRecipient(), room.Clone
+	if req.GetLogical() {
+		work = room.Dump
+	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	preempt(ctx, &m.inbox, m.cfg.Cluster, recipient)
@@ -92,6 +97,20 @@ func (m *Manager) LendClone(ctx context.Context, recipient string, ready func(se
 	m.log.Info("Acting as clone donor", "recipient", recipient)
 	defer m.endLease(ctx, s, recipient)
 	defer cancel() // the space is no longer watched while the lease ends
+	err = m.cfg.Room.Hold(ctx, s.DB, work, func(ctx context.Context) error { return donate(ctx, m, s, recipient, ready) })
+	if shortage, is := errors.AsType[room.ShortageError](err); is {
+		m.log.Info("Refusing to be the donor", "recipient", recipient, naming.LogReason, shortage.Error())
+		if shortage.Lasting {
+			return status.Error(wire.DonorLacksMemory, shortage.Error())
+		}
+	}
+	if _, isStatus := status.FromError(err); !isStatus {
+		return status.Error(codes.Unavailable, err.Error())
+	}
+	return err
+}
+
+func donate(ctx context.Context, m *Manager, s *mysqld.Server, recipient string, ready func(settings map[string]string) error) error {
 	if err := m.stopApplier(ctx, s); err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}

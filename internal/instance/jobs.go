@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -31,6 +32,15 @@ type job struct {
 	// Valid once finished is closed.
 	server *mysqld.Server
 	err    error
+}
+
+// refusedCloneCooldown spares a donor that lacks memory the repeated count of its tables.
+const refusedCloneCooldown = 30 * time.Second
+
+// refusedClone is a clone whose donor lacked memory.
+type refusedClone struct {
+	donor, why string
+	until      time.Time
 }
 
 // work completes the datadir, and may return a server that is running on it.
@@ -56,12 +66,13 @@ func (m *Manager) startJob(ctx context.Context, j *job) {
 func (m *Manager) jobStep(ctx context.Context) bool {
 	m.inbox.mu.Lock()
 	j, started := m.inbox.job, m.inbox.job != nil && m.inbox.job.cancel != nil
+	why := m.inbox.refused.why // otherwise the status would show each retry as a clone that is under way
 	m.inbox.mu.Unlock()
 	switch {
 	case j == nil:
 		return false
 	case !started:
-		m.setPhase(j.phase, "")
+		m.setPhase(j.phase, why)
 		m.discardServer()
 		j.prepared, m.prepared = m.prepared, nil
 		m.startJob(ctx, j)
@@ -72,7 +83,7 @@ func (m *Manager) jobStep(ctx context.Context) bool {
 		m.finishJob(j)
 		return false
 	default:
-		m.setPhase(j.phase, "")
+		m.setPhase(j.phase, why)
 		return true
 	}
 }
@@ -92,7 +103,10 @@ func (m *Manager) discardServer() {
 
 func (m *Manager) finishJob(j *job) {
 	m.inbox.mu.Lock()
-	m.inbox.job = nil
+	m.inbox.job, m.inbox.refused = nil, refusedClone{}
+	if errors.As(j.err, new(peers.MemoryError)) {
+		m.inbox.refused = refusedClone{donor: j.donor, why: j.err.Error(), until: time.Now().Add(refusedCloneCooldown)}
+	}
 	m.inbox.mu.Unlock()
 	m.attached, m.notBefore, m.recovery = false, time.Time{}, nil
 	if j.err == nil {
@@ -186,6 +200,9 @@ func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Serv
 		return err
 	}
 	defer lease.Release()
+	m.inbox.mu.Lock()
+	m.inbox.refused = refusedClone{}
+	m.inbox.mu.Unlock()
 	go func() {
 		select {
 		case <-lease.Lost:

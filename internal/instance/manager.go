@@ -104,6 +104,8 @@ type inbox struct {
 	stop    bool
 	// donorAvoidedUntil is set when a lease ends for lack of space.
 	donorAvoidedUntil time.Time
+	// refused is the last clone, if its donor lacked memory.
+	refused refusedClone
 	// noOpGTIDs are the GTIDs of no-op errant transactions that replicas have reported.
 	noOpGTIDs gtid.Set
 	// started is true while mysqld is running or about to start.

@@ -134,6 +134,9 @@ func (m *Manager) acceptClone(order *wire.CloneOrder, lost string) error {
 		}
 		return refuse("the instance is already being initialized or cloned")
 	}
+	if r := m.inbox.refused; r.donor == order.GetDonor() && time.Now().Before(r.until) {
+		return refuse(r.why)
+	}
 	id := mysqld.Identity{Incarnation: mysqld.NewIncarnation()}
 	err := m.store.Update(func(r marker.Record) (marker.Record, error) {
 		if err := replaceable(r, order, m.cfg.Instance); err != nil {

@@ -88,6 +88,11 @@ func (s *Server) Ping(ctx context.Context) error {
 	return classify("ping mysqld", s.db.PingContext(ctx))
 }
 
+// QueryRowContext runs a query of another package.
+func (s *Server) QueryRowContext(ctx context.Context, query string, args ...any) *sql.Row {
+	return s.db.QueryRowContext(ctx, query, args...)
+}
+
 // WarmPool opens the missing connections, so that they exist when logins are blocked.
 func (s *Server) WarmPool(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, CallTimeout)

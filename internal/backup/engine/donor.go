@@ -71,9 +71,13 @@ type donor struct {
 
 // withDonor leases a donor. The context of use ends if the donor takes the lease back.
 func (b clusterBackup) withDonor(ctx context.Context, use func(context.Context, donor) error) error {
+	lease := b.client.Lease
+	if b.Task.Backup.Method == plan.Logical {
+		lease = b.client.LeaseForDump
+	}
 	d, err := b.chooseDonor(ctx, func(d *donor) (err error) {
 		if err = b.client.WriteCAFile(ctx, d.Instance, b.donorCAFile()); err == nil {
-			d.lease, err = b.client.Lease(ctx, d.Instance)
+			d.lease, err = lease(ctx, d.Instance)
 		}
 		return err
 	})
@@ -108,9 +112,11 @@ func (b clusterBackup) chooseDonor(ctx context.Context, prepare func(*donor) err
 var errCatchingUp = errors.New("it is still catching up")
 
 // firstDonor tries the donors in order. If none is ready, it returns to those that were catching up. The primary
-// is added if a replica lacks space for relay logs, because every retry would otherwise be aborted in the same way.
+// is added if a replica lacks space for relay logs, because every retry would otherwise be aborted in the same way. The
+// error is permanent if every donor lacks memory, so that no retries delay its report.
 func firstDonor(names []string, primary string, try func(name string, lastResort bool) (donor, error)) (donor, error) {
 	var refusals []string
+	lackMemory := len(names) > 0
 	for i, queue := 0, slices.Clone(names); i < len(queue); i++ {
 		switch d, err := try(queue[i], i >= len(names)); {
 		case err == nil || task.IsPermanent(err):
@@ -122,9 +128,14 @@ func firstDonor(names []string, primary string, try func(name string, lastResort
 			fallthrough
 		default:
 			refusals = append(refusals, queue[i]+": "+err.Error())
+			lackMemory = lackMemory && errors.As(err, new(source.MemoryError))
 		}
 	}
-	return donor{}, fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
+	err := fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))
+	if lackMemory {
+		err = task.Permanent(err)
+	}
+	return donor{}, err
 }
 
 func (b clusterBackup) connectDonor(ctx context.Context, name string, prepare func(*donor) error) (d donor, err error) {

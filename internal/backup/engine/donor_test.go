@@ -13,6 +13,7 @@ import (
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
@@ -49,6 +50,16 @@ func TestBackupUsesThePrimaryOnlyIfAReplicaLacksSpace(t *testing.T) {
 		})
 		if d.Name != want {
 			t.Errorf("firstDonor(%s) = %q, %v, want %q", donors, d.Name, err, want)
+		}
+	}
+}
+
+func TestBackupIsNotRetriedIfEveryDonorLacksMemory(t *testing.T) {
+	refusals := map[string]error{"small": source.MemoryError("raise the limit"), "busy": status.Error(codes.Unavailable, "busy")}
+	for donors, want := range map[string]bool{"small": true, "small busy": false, "busy small": false} {
+		_, err := firstDonor(strings.Fields(donors), "primary", func(name string, _ bool) (donor, error) { return donor{}, refusals[name] })
+		if task.IsPermanent(err) != want || !strings.Contains(fmt.Sprint(err), "small: raise the limit") {
+			t.Errorf("firstDonor(%s) = %v, want permanent = %t", donors, err, want)
 		}
 	}
 }

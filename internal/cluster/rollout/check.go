@@ -17,7 +17,7 @@ func Check(v View, step Step) error {
 	case ActionApply:
 		return checkStored(v, step, WaitApply)
 	case ActionUpdate:
-		return errors.Join(checkDeletion(v, step), checkStored(v, step, WaitPod), checkUpdate(v, step))
+		return errors.Join(checkDeletion(v, step), checkStored(v, step, WaitPod), checkUpdate(v.withoutAwaitingMemory(), step))
 	case ActionRestart:
 		return errors.Join(checkDeletion(v, step), checkRestart(v, step))
 	case ActionRecreate:

@@ -93,6 +93,12 @@ func (v View) isRecreatingOther(name string) bool {
 	})
 }
 
+// withoutAwaitingMemory omits the instances that wait for the update, which therefore must not wait for them.
+func (v View) withoutAwaitingMemory() View {
+	v.Instances = v.matching(func(i Instance) bool { return !i.AwaitsMemory || i.InSync })
+	return v
+}
+
 // matching returns the instances for which test is true.
 func (v View) matching(test func(Instance) bool) []Instance {
 	return slices.DeleteFunc(slices.Clone(v.Instances), func(i Instance) bool { return !test(i) })

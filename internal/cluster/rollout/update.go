@@ -98,7 +98,7 @@ func nextUpdate(v View) Step {
 	stored := v.Update.Progress
 	p, step := trackManager(v, track(v)), Step{}
 	if p.Equal(stored) && p.LastGood != "" {
-		p, step = advance(v, p)
+		p, step = advance(v.withoutAwaitingMemory(), p)
 	}
 	if stored.Manager.advances() && p.Manager.Failure != "" {
 		p.Manager.Pods = updatedPods(v, stored.Manager)

@@ -20,6 +20,14 @@ import (
 // limitedWorld returns a cluster whose instances run in cgroups with these memory limits. millicores may be 0.
 func limitedWorld(t *testing.T, millicores int, mebibytes ...int64) *world {
 	t.Helper()
+	w := unbuiltLimitedWorld(t, millicores, mebibytes...)
+	w.build(len(mebibytes))
+	return w
+}
+
+// unbuiltLimitedWorld is limitedWorld before any instance is started.
+func unbuiltLimitedWorld(t *testing.T, millicores int, mebibytes ...int64) *world {
+	t.Helper()
 	var groups []string
 	t.Cleanup(func() { // registered first, so that it runs after the processes were killed
 		for _, group := range groups {
@@ -33,7 +41,6 @@ func limitedWorld(t *testing.T, millicores int, mebibytes ...int64) *world {
 		n.limit(size<<20, millicores)
 		groups = append(groups, n.setup.Cgroups...)
 	}
-	w.build(len(mebibytes))
 	return w
 }
 
@@ -98,7 +105,7 @@ func (w *world) survives(what string, work func(context.Context)) {
 	})
 	work(ctx)
 	all := w.admin(w.ha.primary).query("SELECT @@GLOBAL.gtid_executed")
-	for name := range w.instances {
+	for _, name := range w.ha.inSync {
 		_, err := w.admin(name).db.ExecContext(ctx, "DO WAIT_FOR_EXECUTED_GTID_SET(?)", all)
 		w.must(err)
 	}

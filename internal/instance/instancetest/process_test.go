@@ -33,6 +33,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"
 	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/querylog"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/instance/routing"
 	"github.com/keelson-dev/mysql-operator/internal/instance/sampler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
@@ -133,8 +134,9 @@ func runManager(file string) error {
 	}
 	if s.PodUID != "" {
 		shared := &component.SharedPool{}
-		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB),
-			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit, FlushTo: 1 << 20})))
+		cfg.Room = room.New(s.Paths.Cgroup, guarding.DB)
+		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB), cfg.Room.Registration(),
+			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit, FlushTo: 1 << 20, Room: cfg.Room})))
 		if err := online.Restore(s.Paths, s.PodUID); err != nil {
 			return err
 		}

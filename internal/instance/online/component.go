@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pagecache"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -40,6 +41,8 @@ type Config struct {
 	MemoryLimit int64
 	// FlushTo is the amount of dirty pages that is left to a shutdown, in bytes, or 0 for the default.
 	FlushTo int64
+	// Room may reduce the buffer pool.
+	Room *room.Keeper
 }
 
 // New returns the component and its gRPC service.
@@ -91,6 +94,7 @@ func (a *applier) Run(ctx context.Context, env component.Env) error {
 			return nil
 		case <-time.After(wait):
 		case <-a.service.changed:
+		case <-a.Room.Changed():
 		}
 	}
 }
@@ -216,7 +220,7 @@ func (a *applier) converge(ctx context.Context, release version.MySQL, settings 
 	if err := a.process.setVariables(ctx, options); err != nil {
 		return err
 	}
-	return a.process.resizePool(ctx, poolWant{value: options[keyPool], derived: !configured, limit: in.MemoryLimit})
+	return a.process.resizePool(ctx, poolWant{value: options[keyPool], derived: !configured, limit: in.MemoryLimit}, a.Room.PoolSize)
 }
 
 // replyFor classifies the result of a request. Any other error may pass, so the request stays in progress.

@@ -78,6 +78,15 @@ func (p pool) target(want poolWant) (int64, error) {
 	return size, nil
 }
 
+// within returns want, or a smaller size if that is all there is room for. A size that cannot be applied is left to be
+// refused.
+func (p pool) within(want poolWant, room func(normal int64) int64) poolWant {
+	if normal, err := p.target(want); err == nil && room(normal) < normal {
+		return poolWant{value: strconv.FormatInt(room(normal), 10), derived: true}
+	}
+	return want
+}
+
 // next returns the size of the next step toward target.
 func (p pool) next(target int64) int64 {
 	step := max(poolStep/p.unit, 1) * p.unit
@@ -85,7 +94,7 @@ func (p pool) next(target int64) int64 {
 }
 
 // resizePool takes the next step toward a size. It returns errResizing until the size is reached.
-func (p *process) resizePool(ctx context.Context, want poolWant) error {
+func (p *process) resizePool(ctx context.Context, want poolWant, room func(normal int64) int64) error {
 	state, err := p.readPool(ctx)
 	if err != nil {
 		return err
@@ -93,6 +102,7 @@ func (p *process) resizePool(ctx context.Context, want poolWant) error {
 	if state.resizing() {
 		return fmt.Errorf("%w to %d MiB", errResizing, state.size/miB)
 	}
+	want = state.within(want, room)
 	actual := strconv.FormatInt(state.size, 10)
 	if inEffect, err := p.isInEffect(ctx, keyPool, want.value, actual); err != nil || inEffect && state.atSize() {
 		p.managed[keyPool] = setting{want.value, actual, err == nil}

@@ -44,3 +44,13 @@ func TestPoolIsResizedInSteps(t *testing.T) {
 		}
 	}
 }
+
+func TestPoolIsReducedOnlyIfItsSettingIsValid(t *testing.T) {
+	p := pool{size: 256 * miB, unit: 32 * miB, instances: 1}
+	room := func(normal int64) int64 { return min(normal, 100*miB) }
+	for value, want := range map[string]int64{"64M": 64 * miB, "256M": 96 * miB, "2G": 0, "large": 0} {
+		if got, _ := p.target(p.within(poolWant{value: value, limit: giB}, room)); got != want {
+			t.Errorf("%s becomes %d MiB, want %d", value, got/miB, want/miB)
+		}
+	}
+}

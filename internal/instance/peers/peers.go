@@ -214,6 +214,11 @@ type DonorLease struct {
 	Release  func()            // ends the lease
 }
 
+// MemoryError is the refusal of a donor whose memory limit is too low.
+type MemoryError string
+
+func (e MemoryError) Error() string { return string(e) }
+
 // LeaseDonor asks a donor to prepare for a clone and waits until it is ready.
 func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, error) {
 	conn, err := c.Conn(donor)
@@ -228,6 +233,9 @@ func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, erro
 	}
 	if err != nil {
 		cancel()
+		if status.Code(err) == wire.DonorLacksMemory {
+			return DonorLease{}, MemoryError(status.Convert(err).Message())
+		}
 		return DonorLease{}, fmt.Errorf("get a donor lease from %s: %w", donor, err)
 	}
 	gone := make(chan struct{})

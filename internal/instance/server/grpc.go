@@ -26,7 +26,7 @@ type Orders interface {
 	Rewind(ctx context.Context, order *wire.RewindOrder) error
 	Ask(ctx context.Context, req *wire.AskRequest) (*wire.AskReply, error)
 	// LendClone prepares the donor, calls ready, and holds the lease until ctx is canceled.
-	LendClone(ctx context.Context, recipient string, ready func(settings map[string]string) error) error
+	LendClone(ctx context.Context, req *wire.LendCloneRequest, ready func(settings map[string]string) error) error
 	CommitEmpty(ctx context.Context, req *wire.CommitEmptyRequest) error
 }
 
@@ -117,7 +117,7 @@ func (s *service) Ask(ctx context.Context, req *wire.AskRequest) (*wire.AskReply
 
 // LendClone holds the donor lease while the stream is open.
 func (s *service) LendClone(req *wire.LendCloneRequest, stream wire.Instance_LendCloneServer) error {
-	return s.orders.LendClone(stream.Context(), req.GetRecipient(), func(settings map[string]string) error {
+	return s.orders.LendClone(stream.Context(), req, func(settings map[string]string) error {
 		return stream.Send(&wire.LendCloneReply{Ready: true, Settings: settings})
 	})
 }

@@ -2586,8 +2586,10 @@ func (x *AskReply) GetTemporaryRoomBytes() int64 {
 }
 
 type LendCloneRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Recipient     string                 `protobuf:"bytes,1,opt,name=recipient,proto3" json:"recipient,omitempty"`
+	state     protoimpl.MessageState `protogen:"open.v1"`
+	Recipient string                 `protobuf:"bytes,1,opt,name=recipient,proto3" json:"recipient,omitempty"`
+	// logical is true for a logical backup, which needs other memory than a clone. Releases before 0.6.0 do not send it.
+	Logical       bool `protobuf:"varint,2,opt,name=logical,proto3" json:"logical,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -2627,6 +2629,13 @@ func (x *LendCloneRequest) GetRecipient() string {
 		return x.Recipient
 	}
 	return ""
+}
+
+func (x *LendCloneRequest) GetLogical() bool {
+	if x != nil {
+		return x.Logical
+	}
+	return false
 }
 
 type LendCloneReply struct {
@@ -3003,9 +3012,10 @@ const file_wire_proto_rawDesc = "" +
 	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\x123\n" +
 	"\bcatch_up\x18\n" +
 	" \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x120\n" +
-	"\x14temporary_room_bytes\x18\x0f \x01(\x03R\x12temporaryRoomBytes\"0\n" +
+	"\x14temporary_room_bytes\x18\x0f \x01(\x03R\x12temporaryRoomBytes\"J\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
-	"\trecipient\x18\x01 \x01(\tR\trecipient\"\xae\x01\n" +
+	"\trecipient\x18\x01 \x01(\tR\trecipient\x12\x18\n" +
+	"\alogical\x18\x02 \x01(\bR\alogical\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
 	"\x05ready\x18\x01 \x01(\bR\x05ready\x12I\n" +
 	"\bsettings\x18\x02 \x03(\v2-.keelson.wire.v1.LendCloneReply.SettingsEntryR\bsettings\x1a;\n" +

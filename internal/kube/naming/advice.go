@@ -6,3 +6,7 @@ package naming
 // searches for it to report the reason SeriesRefused for an instance. Do not change the text: pods keep
 // their old manager after an operator upgrade and still send it.
 const AdviceSeriesBack = "set spec.image or spec.version back"
+
+// AdviceDonorMemory is part of the message of an instance whose donor has too little memory for a clone. The operator
+// searches for it to let an update raise the limit meanwhile. Do not change the text.
+const AdviceDonorMemory = "raise the memory limit of the cluster to "

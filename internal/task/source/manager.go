@@ -25,8 +25,8 @@ import (
 
 const (
 	askTimeout = 2 * time.Second
-	// leaseTimeout bounds the wait for a donor, which first stops its applier.
-	leaseTimeout = time.Minute
+	// leaseTimeout bounds the wait for a donor, which may first shrink its buffer pool, and stops its applier.
+	leaseTimeout = 4 * time.Minute
 	// keepaliveInterval is the shortest that gRPC allows. Without keepalives, the lease of a donor whose node has
 	// failed would never be reported as lost.
 	keepaliveInterval = 10 * time.Second
@@ -115,6 +115,15 @@ type Lease struct {
 
 // Lease asks an instance to act as a clone donor and waits until it is ready. The lease ends with ctx at the latest.
 func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, error) {
+	return c.lease(ctx, instance, &wire.LendCloneRequest{Recipient: naming.IdentityBackup})
+}
+
+// LeaseForDump is Lease for a logical backup.
+func (c *Client) LeaseForDump(ctx context.Context, instance task.Instance) (Lease, error) {
+	return c.lease(ctx, instance, &wire.LendCloneRequest{Recipient: naming.IdentityBackup, Logical: true})
+}
+
+func (c *Client) lease(ctx context.Context, instance task.Instance, request *wire.LendCloneRequest) (Lease, error) {
 	if _, err := c.ask(ctx, instance); err != nil {
 		return Lease{}, err
 	}
@@ -130,13 +139,16 @@ func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, erro
 	})
 	timeout := time.AfterFunc(leaseTimeout, cancel)
 	defer timeout.Stop()
-	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, &wire.LendCloneRequest{Recipient: naming.IdentityBackup})
+	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, request)
 	var reply *wire.LendCloneReply
 	if err == nil {
 		reply, err = stream.Recv()
 	}
 	if err != nil {
 		end()
+		if status.Code(err) == wire.DonorLacksMemory {
+			return Lease{}, MemoryError(status.Convert(err).Message())
+		}
 		return Lease{}, fmt.Errorf("request a donor lease: %w", managerError(instance, err))
 	}
 	lost := make(chan struct{})
@@ -159,6 +171,11 @@ func leaseEnd(err error) error {
 	}
 	return errors.New(status.Convert(err).Message())
 }
+
+// MemoryError is the refusal of a lease by an instance whose memory limit is too low.
+type MemoryError string
+
+func (e MemoryError) Error() string { return string(e) }
 
 // LacksSpace reports whether an instance refused a lease because relay logs would fill its volume.
 func LacksSpace(err error) bool { return status.Code(err) == codes.ResourceExhausted }

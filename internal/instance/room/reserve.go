@@ -1,0 +1,97 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package room
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
+)
+
+const (
+	watchInterval = 100 * time.Millisecond
+	// resizeTimeout is needed because InnoDB cannot shrink the pool while a transaction holds locks in the part to remove.
+	resizeTimeout = 2 * time.Minute
+)
+
+// Hold makes room for work and then calls run. It returns a ShortageError if the work cannot fit. If memory runs out
+// nevertheless, it cancels the context of run, and returns one too. Calls must not overlap. A nil Keeper only calls
+// run.
+func (k *Keeper) Hold(ctx context.Context, db Querier, work Work, run func(context.Context) error) error {
+	if k == nil || k.cgroup.MemoryLimit() == 0 {
+		return run(ctx)
+	}
+	defer k.reserve(0)
+	need, err := k.makeRoom(ctx, db, work)
+	if err != nil {
+		return err
+	}
+	if work == Clone && need > 0 {
+		k.update(func() { k.crowding.clone = need })
+	}
+	ctx, cancel := context.WithCancelCause(ctx)
+	watched := make(chan struct{})
+	go func() {
+		defer close(watched)
+		cancel(k.watch(ctx, work, need))
+	}()
+	err = run(ctx)
+	cancel(nil)
+	<-watched
+	if shortage, is := errors.AsType[ShortageError](context.Cause(ctx)); is {
+		return shortage
+	}
+	return err
+}
+
+func (k *Keeper) reserve(pool int64) { k.update(func() { k.reserved = pool }) }
+
+// makeRoom returns the memory that the work needs. That must be free beforehand: MySQL ignores KILL while a clone reads
+// the definitions, and keeps much of what a dump has loaded.
+func (k *Keeper) makeRoom(ctx context.Context, db Querier, work Work) (need int64, _ error) {
+	m, err := readMemory(ctx, db, k.cgroup)
+	if err != nil || work == Clone && m.cloned {
+		return 0, err
+	}
+	s, err := readSchema(ctx, db)
+	if need = s.need(work, m.dictionary); err != nil || need < notable {
+		return 0, err
+	}
+	for deadline := time.Now().Add(resizeTimeout); time.Now().Before(deadline); backoff.Sleep(ctx, watchInterval) {
+		if m, err = readMemory(ctx, db, k.cgroup); err != nil {
+			return 0, err
+		}
+		if m.resizing {
+			continue
+		}
+		pool, possible := m.plan(need)
+		if !possible {
+			return 0, m.shortage(work, s.tables, need)
+		}
+		if k.reserve(pool); pool == m.pool {
+			return need, nil
+		}
+	}
+	return 0, fmt.Errorf("%s needs about %d MiB of memory on the donor, whose buffer pool has not shrunk within %s; "+
+		"end long transactions, or raise the memory limit", work, need/miB, resizeTimeout)
+}
+
+// watch returns a ShortageError if the work must be aborted, or nil when ctx ends.
+func (k *Keeper) watch(ctx context.Context, work Work, need int64) error {
+	c := course{start: k.cgroup.MemoryInUse(), calm: time.Now()}
+	for backoff.Sleep(ctx, watchInterval) {
+		used, limit := k.cgroup.MemoryInUse(), k.cgroup.MemoryLimit()
+		if limit > 0 && c.observe(used, limit, time.Now()) {
+			return ShortageError{message: fmt.Sprintf("%s was aborted, because the donor used %d MiB of its memory limit of %d MiB; "+
+				"raise the limit or reduce the load", work, used/miB, limit/miB)}
+		}
+		if work == Clone && need > 0 && c.isPastPeak(used, need) {
+			k.update(func() { k.reserved, k.crowding = 0, crowding{} })
+			need = 0
+		}
+	}
+	return nil
+}
