@@ -25,7 +25,7 @@ IMG ?= $(OPERATOR_IMAGE):v$(VERSION)
 # PLATFORMS are the platforms that images are built for.
 PLATFORMS ?= linux/amd64,linux/arm64
 
-include make/tools.mk make/generate.mk make/check.mk make/test.mk make/copies.mk make/audit.mk make/stores.mk make/e2e.mk make/deploy.mk make/devcluster.mk make/olm.mk make/chart.mk make/release.mk make/compat.mk make/site.mk
+include make/tools.mk make/generate.mk make/check.mk make/test.mk make/copies.mk make/plain.mk make/audit.mk make/stores.mk make/e2e.mk make/deploy.mk make/devcluster.mk make/olm.mk make/chart.mk make/release.mk make/compat.mk make/site.mk
 
 ##@ General
 

@@ -91,5 +91,6 @@ nav:
   - development/dev-cluster.md
   - development/heavy-tests.md
   - development/copy-tests.md
+  - development/plain-tests.md
   - development/releasing.md
   - adr/README.md

@@ -63,6 +63,26 @@ func mysqlBinCommand() *cobra.Command {
 	return mysqlCommand("mysql-bin", "Print the directory with mysqld, mysql, mysqldump and mysqlbinlog that run on this host", func(t mysqlroot.Tree) string { return t.Bin })
 }
 
+func mysqlSuiteCommand() *cobra.Command {
+	return &cobra.Command{
+		Use:   "mysql-suite",
+		Short: "Download MySQL's own test suite if it is missing and print its directory",
+		Args:  cobra.NoArgs,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			w, err := loadEnvironment()
+			if err != nil {
+				return err
+			}
+			dir, err := mysqlroot.Source{Cache: w.cache, AptSources: "/etc/apt", Progress: os.Stderr}.EnsureTestSuite(cmd.Context())
+			if err != nil {
+				return err
+			}
+			fmt.Println(dir)
+			return nil
+		},
+	}
+}
+
 func mysqlCommand(use, short string, pick func(mysqlroot.Tree) string) *cobra.Command {
 	var series string
 	cmd := &cobra.Command{
