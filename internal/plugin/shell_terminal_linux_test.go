@@ -115,7 +115,7 @@ type slowTypist struct{ stillClock }
 
 func (slowTypist) Since(time.Time) time.Duration { return time.Second }
 
-// interactive resets the table people and starts `kubectl mysql shell`. The pod's programs are first looked for in path.
+// interactive resets the table people and starts `kubectl mysql shell` in a pod whose PATH begins with path.
 func (s shellServer) interactive(t *testing.T, path string) *terminalSession {
 	t.Helper()
 	s.Query(t, people)
