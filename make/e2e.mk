@@ -272,6 +272,19 @@ bench-insight: ## Measure the cost of the database metrics against mysqld_export
 	go test -tags bench -count=1 -timeout 0 -v -run '^TestInsightBenchmark$$' ./internal/instance/instancetest \
 		-insight.seconds '$(INSIGHT_SECONDS)' -insight.rounds '$(INSIGHT_ROUNDS)' -insight.tables '$(INSIGHT_TABLES)'
 
+# VERSUS_SIZES lists memory limits in MiB. VERSUS_OPTIONS passes options to the instance's mysqld, to try other defaults.
+VERSUS_SIZES ?= 1024 2048 4096
+VERSUS_SECONDS ?= 10
+VERSUS_ROUNDS ?= 3
+
+.PHONY: bench-plain
+bench-plain: ## Measure an instance against a plain mysqld in the same memory limit, without Kubernetes (root; VERSUS_SIZES=…).
+	@for tool in sysbench nbdkit nbdfuse; do command -v $$tool >/dev/null || \
+		{ echo "bench-plain needs $$tool; on Debian, run: apt-get install sysbench nbdkit libnbd-bin" >&2; exit 1; }; done
+	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
+	go test -tags bench -count=1 -parallel 1 -timeout 0 -v -run '^TestPlainBenchmark$$' ./internal/instance/instancetest \
+		-versus.sizes '$(VERSUS_SIZES)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)' -versus.options '$(VERSUS_OPTIONS)'
+
 # FLEET_SIZES lists the numbers of clusters. FLEET_FLAGS passes further flags, such as -fleet.profiles=DIRECTORY.
 FLEET_SIZES ?= 100 1000
 FLEET_FLAGS ?=

@@ -46,9 +46,18 @@ func Initialize(t *testing.T, args ...string) {
 // Start runs mysqld with the given arguments and waits until it responds on socket, which the arguments must name.
 func Start(t *testing.T, socket string, args ...string) *Server {
 	t.Helper()
+	return StartIn(t, "", socket, args...)
+}
+
+// StartIn is Start in a cgroup, which is charged with all of the server's memory.
+func StartIn(t *testing.T, cgroup, socket string, args ...string) *Server {
+	t.Helper()
 	s := &Server{Socket: socket, bin: Bin(t), log: &bytes.Buffer{}, ended: make(chan struct{})}
 	// The test's context is canceled before the cleanup, which stops mysqld gracefully.
 	s.cmd = Command(context.WithoutCancel(t.Context()), s.bin, args...)
+	if cgroup != "" {
+		s.cmd.Path, s.cmd.Args = "/bin/sh", append([]string{"sh", "-c", `echo 0 >"$0/cgroup.procs" && exec "$@"`, cgroup}, s.cmd.Args...)
+	}
 	s.cmd.Stdout, s.cmd.Stderr = s.log, s.log
 	// Kill the server if the test process dies.
 	s.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
