@@ -54,10 +54,9 @@ func TestLimitsHoldManyOpenTables(t *testing.T) {
 			statements = append(statements, fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY%s)", i, &columns))
 		}
 		w.commits("creating the tables", statements...)
+		pool := w.idleCrowd(sessions)
+		defer pool.leave()
 		w.survives("reading them", func(ctx context.Context) {
-			pool := w.crowd("db-0")
-			defer pool.leave()
-			pool.idle(sessions)
 			for i := range tables {
 				_, err := pool.all[i%sessions].ExecContext(ctx, fmt.Sprintf("SELECT * FROM t%d", i))
 				w.must(err)
@@ -76,9 +75,8 @@ func TestLimitsKeepTheTablesOfASessionOpen(t *testing.T) {
 		creates, reads = append(creates, fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY)", i)), append(reads, fmt.Sprintf("TABLE t%d", i))
 	}
 	w.commits("creating the tables", creates...)
-	pool := w.crowd("db-0")
+	pool := w.idleCrowd(1, slices.Repeat(reads, 4)...)
 	defer pool.leave()
-	pool.idle(1, slices.Repeat(reads, 4)...)
 	var misses int
 	w.must(pool.all[0].QueryRowContext(t.Context(), "SHOW SESSION STATUS LIKE 'Table_open_cache_misses'").Scan(new(string), &misses))
 	if misses > 2*len(reads) {
@@ -101,26 +99,25 @@ func TestLimitsAdmitTheStatementsOfMysqldump(t *testing.T) {
 
 func TestLimitsAdmitAsManyConnectionsAsMySQL(t *testing.T) {
 	atSizes(t, []int64{1024}, func(w *world, _ int64) {
-		pool := w.crowd("db-0")
-		pool.idle(151, "SELECT 1 UNION SELECT 2")
-		pool.leave()
+		w.idleCrowd(151, "SELECT 1 UNION SELECT 2").leave()
 	})
 }
 
-// together runs a statement on that many connections at once, and returns how many of them were refused.
-func (w *world) together(ctx context.Context, sessions int, statement string, before ...string) int64 {
+// idleCrowd returns that many sessions on db-0, which have run the statements.
+func (w *world) idleCrowd(sessions int, statements ...string) *crowd {
 	w.t.Helper()
 	c := w.crowd("db-0")
-	c.idle(sessions, before...)
-	return c.run(ctx, statement, 1)
+	c.idle(sessions, statements...)
+	return c
 }
 
 func TestLimitsAdmitSortsThatFit(t *testing.T) {
 	atSizes(t, []int64{1024}, func(w *world, _ int64) {
 		// Each session keeps its sorted rows while it sleeps.
 		const statement = "SELECT SLEEP(5), body FROM bulk WHERE id <= 4400 ORDER BY body LIMIT 4399, 1"
+		pool := w.idleCrowd(50, "SET sort_buffer_size = 4 << 20")
 		w.survives("sorting", func(ctx context.Context) {
-			if refused := w.together(ctx, 50, statement, "SET sort_buffer_size = 4 << 20"); refused > 0 {
+			if refused := pool.run(ctx, statement, 1); refused > 0 {
 				w.t.Errorf("%d sorts were refused", refused)
 			}
 		})
@@ -146,10 +143,9 @@ func TestLimitsHoldTablesWithTriggers(t *testing.T) {
 			}
 		}
 		w.commits("creating the tables", statements...)
+		pool := w.idleCrowd(sessions)
+		defer pool.leave()
 		w.survives("updating them", func(ctx context.Context) {
-			pool := w.crowd("db-0")
-			defer pool.leave()
-			pool.idle(sessions)
 			for i := range sessions * tables {
 				_, err := pool.all[i/tables].ExecContext(ctx, fmt.Sprintf("UPDATE t%d SET c0 = %d", i%tables, i))
 				w.must(err)
@@ -166,8 +162,9 @@ func TestLimitsStopLargeAggregates(t *testing.T) {
 			w.commits("loading", "DROP TABLE IF EXISTS notes", "CREATE TABLE notes (id INT PRIMARY KEY, t "+kind+")",
 				"INSERT INTO notes SELECT id, LEFT(HEX(body), 960) FROM bulk LIMIT 30000")
 			for _, sessions := range []int{1, 8, 8, 8, 32} {
+				pool := w.idleCrowd(sessions, raise)
 				w.survives(fmt.Sprintf("%d sessions on %s", sessions, kind), func(ctx context.Context) {
-					refused := w.together(ctx, sessions, statement, raise)
+					refused := pool.run(ctx, statement, 1)
 					if w.t.Logf("%d were interrupted", refused); sessions == 1 && refused > 0 {
 						w.t.Error("a statement that fits was interrupted")
 					}

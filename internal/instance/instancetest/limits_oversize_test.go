@@ -5,7 +5,6 @@
 package instancetest
 
 import (
-	"context"
 	"strings"
 	"testing"
 
@@ -28,15 +27,9 @@ func killedByADocument(t *testing.T, instances int) (w *world, refuses func(name
 	return w, func(name string) {
 		group := w.instances[name].setup.Paths.Cgroup
 		kills := group.MemoryKills()
-		for what, send := range map[string]func(context.Context) error{
-			"literal": func(context.Context) error { return w.connect(name).try(literal) },
-			"parameter": func(ctx context.Context) error {
-				_, err := w.connect(name).db.ExecContext(ctx, insert, document(7_500_000))
-				return err
-			},
-		} {
-			if err := send(t.Context()); !isRefusal(err) || group.MemoryKills() > kills {
-				t.Fatalf("the document as a %s: %v, want an SQL error", what, err)
+		for statement, args := range map[string][]any{literal: nil, insert: {document(7_500_000)}} {
+			if _, err := w.connect(name).db.ExecContext(t.Context(), statement, args...); !isRefusal(err) || group.MemoryKills() > kills {
+				t.Fatalf("%.50s: %v, want an SQL error", statement, err)
 			}
 		}
 		app := w.connect(name)

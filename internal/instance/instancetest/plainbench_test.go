@@ -104,7 +104,7 @@ func (v *versus) diskSize() int64 { return 4<<30 + 2*v.limit }
 
 // startPlain gives the server the largest pool that fits beside its other memory, and the instance's certificate.
 func (v *versus) startPlain() {
-	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket may have at most 107 characters
+	dir, err := os.MkdirTemp("", "kmy") // the path of a socket may have at most 107 characters
 	v.must(err)
 	holder := &node{w: v.world, name: "plain"}
 	holder.setup.Paths.Data = filepath.Join(dir, "data")
@@ -178,7 +178,9 @@ func (v *versus) load(c *contender) {
 }
 
 func (v *versus) compareOnAllRows(disk, target string) {
-	v.both(func(c *contender) { v.forEachTable(c, "SELECT MAX(k) FROM %s FORCE INDEX (k) WHERE k + id > 0", "SELECT MAX(pad) FROM %s") })
+	v.both(func(c *contender) {
+		v.forEachTable(c, "SELECT MAX(k) FROM %s FORCE INDEX (k) WHERE k + id > 0", "SELECT MAX(pad) FROM %s")
+	})
 	v.compare("Point selects"+disk, target, v.sysbench("oltp_point_select", v.rows))
 	v.compare("`oltp_read_write`"+disk, target, v.sysbench("oltp_read_write", v.rows))
 }

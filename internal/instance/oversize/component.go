@@ -42,6 +42,9 @@ type keeper struct {
 	db    func() *sql.DB
 	// local and reported hold the latest size from this instance and from its primary.
 	local, reported chan int64
+	// own is the last size from local, while the suspicion lasts.
+	own    int64
+	stored mysqld.Oversize
 	// enforced is the ban that is in effect in the mysqld process with that startID.
 	enforced int64
 	startID  string
@@ -68,41 +71,53 @@ func (k *keeper) Suspect(_ context.Context, request *wire.SuspectRequest) (*wire
 func (k *keeper) Run(ctx context.Context, env component.Env) error {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
-	stored := mysqld.ReadOversize(k.paths)
-	for record, own := stored, int64(0); ; {
+	k.stored = mysqld.ReadOversize(k.paths)
+	for record := k.stored; ; {
 		snapshot, changed := env.Latest()
-		if record != (mysqld.Oversize{}) {
-			record = advance(k.prolong(ctx, record), snapshot, k.fits(), time.Now())
+		if err := k.settle(ctx, env, record, snapshot); err != nil {
+			return err
 		}
-		if record.Suspicion.Bytes == 0 {
-			own = 0
-		}
-		if record != stored {
-			if err := record.Write(k.paths); err != nil {
-				return err
-			}
-			stored = record
-		}
-		if err := k.enforce(ctx, env, record.Ban.Bytes, snapshot); err != nil {
-			env.Log.V(1).Info("Failed to change the limit of statements", "err", err.Error())
-		}
+		record = k.stored
 		select {
 		case <-ctx.Done():
 			return nil
 		case <-changed:
-			continue
 		case bytes := <-k.reported:
 			record = suspect(record, bytes, snapshot, time.Now())
-			continue
-		case own = <-k.local:
+		case k.own = <-k.local:
+			record = k.announce(ctx, env, snapshot)
 		case <-tick.C:
-			if own == 0 {
-				continue
+			if k.own > 0 {
+				record = k.announce(ctx, env, snapshot)
 			}
 		}
-		record = suspect(record, own, snapshot, time.Now())
-		go tellMembers(ctx, env, snapshot, own)
 	}
+}
+
+// settle brings a record up to date, stores it, and enforces its ban.
+func (k *keeper) settle(ctx context.Context, env component.Env, record mysqld.Oversize, s *wire.Snapshot) error {
+	if record != (mysqld.Oversize{}) {
+		record = advance(k.prolong(ctx, record), s, k.fits(), time.Now())
+	}
+	if record.Suspicion.Bytes == 0 {
+		k.own = 0
+	}
+	if record != k.stored {
+		if err := record.Write(k.paths); err != nil {
+			return err
+		}
+		k.stored = record
+	}
+	if err := k.enforce(ctx, env, record.Ban.Bytes, s); err != nil {
+		env.Log.V(1).Info("Failed to change the limit of statements", "err", err.Error())
+	}
+	return nil
+}
+
+// announce passes this instance's own suspicion on, and returns the record with it.
+func (k *keeper) announce(ctx context.Context, env component.Env, s *wire.Snapshot) mysqld.Oversize {
+	go tellMembers(ctx, env, s, k.own)
+	return suspect(k.stored, k.own, s, time.Now())
 }
 
 // fits returns the size of the largest statement that cannot get mysqld killed on its own.

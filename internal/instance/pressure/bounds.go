@@ -52,6 +52,7 @@ func sortRoom(used, limit int64) int64 { return max(limit-margin(limit)-used, 0)
 
 // boundSorts is needed because many sorts allocate faster than the manager can interrupt them.
 func (g *guard) boundSorts(ctx context.Context, room, rowChange int64) error {
+	//nolint:gosec // all parts are constants
 	statement := `SET GLOBAL global_connection_memory_limit = CAST(GREATEST(` + status("Global_connection_memory") + ` + ?, ?) AS UNSIGNED)`
 	if _, err := g.db.ExecContext(ctx, statement, room, 3*rowChange); err != nil {
 		return fmt.Errorf("limit the memory of sorts: %w", err)

@@ -147,7 +147,7 @@ func (s session) expectedGrowth(rising bool) int64 {
 
 // turn returns the memory that a session allocates in its next turn on the CPU.
 func (s session) turn(rising bool) int64 {
-	if rising && s.growing && !s.idle {
+	if runs := rising && s.growing && !s.idle; runs {
 		return min(s.memory-s.bounded, turnGrowth)
 	}
 	return 0

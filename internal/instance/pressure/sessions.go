@@ -14,6 +14,7 @@ func ofThread(names string) string {
 }
 
 func (g *guard) sessions(ctx context.Context) ([]session, error) {
+	//nolint:gosec // all parts are constants
 	rows, err := g.db.QueryContext(ctx, `SELECT PROCESSLIST_ID, THREAD_OS_ID, COALESCE(PROCESSLIST_USER, ''),
 		COALESCE(PROCESSLIST_STATE, ''), PROCESSLIST_COMMAND <=> 'Sleep', CAST(TOTAL_MEMORY AS SIGNED), CAST(CONTROLLED_MEMORY AS SIGNED), `+
 		ofThread(`'memory/sql/Blob_mem_storage::storage', 'memory/mysys/TREE'`)+`, `+ofThread(`'memory/sql/NET::buff'`)+`
