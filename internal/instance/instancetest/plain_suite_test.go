@@ -78,10 +78,10 @@ func selectFiles(t *testing.T, suite plain.Suite) {
 	for range 2 {
 		t.Logf("trying %d files", len(names))
 		names = slices.DeleteFunc(names, func(name string) bool {
-			outcome, comparable := onReference(t, suite, r, name, quickFile)
+			outcome, usable := onReference(t, suite, r, name, quickFile)
 			earlier, ran := outputs[name]
 			outputs[name] = outcome.Output
-			return !comparable || !outcome.Complete || outcome.Administers() || ran && earlier != outcome.Output
+			return !usable || !outcome.Complete || outcome.Administers() || ran && earlier != outcome.Output
 		})
 	}
 	text := "# Written by `make select-plain`.\n" + strings.Join(names, "\n") + "\n"
@@ -146,6 +146,8 @@ type comparison struct {
 }
 
 // compare runs each file on the plain server and then, beside the next one, on the instance.
+//
+//nolint:contextcheck // the plain server lives as long as the test
 func (f *fileRun) compare(ctx context.Context, names []string) {
 	pid := f.instances["db-0"].mysqldPID()
 	queue := make(chan *comparison, len(names))
@@ -157,7 +159,7 @@ func (f *fileRun) compare(ctx context.Context, names []string) {
 		}
 	})
 	for _, name := range names {
-		if theirs, comparable := onReference(f.t, f.suite, f.reference, name, slowFile/4); comparable {
+		if theirs, usable := onReference(f.t, f.suite, f.reference, name, slowFile/4); usable {
 			all = append(all, &comparison{name: name, theirs: theirs})
 			queue <- all[len(all)-1]
 		}
@@ -172,6 +174,7 @@ func (f *fileRun) compare(ctx context.Context, names []string) {
 	}
 }
 
+//nolint:contextcheck // the plain server lives as long as the test
 func (f *fileRun) judge(ctx context.Context, c *comparison) {
 	// A plan from outdated statistics can change the order of unsorted rows. Different errors are never retried.
 	for try := 1; try < tries && c.err == nil && c.ours != c.theirs && slices.Equal(c.ours.Errors(), c.theirs.Errors()); try++ {

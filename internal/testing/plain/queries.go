@@ -8,13 +8,13 @@ import "fmt"
 func (g *generator) queries() {
 	const tables, count = 3, 600
 	for n := range tables {
-		g.add(0, "CREATE TABLE facts%d (id INT PRIMARY KEY, a INT, b INT, s VARCHAR(20), KEY (a))", n)
-		g.add(0, "INSERT INTO facts%d VALUES %s", n, list(20+g.IntN(40), ", ", func(i int) string {
+		g.addf(0, "CREATE TABLE facts%d (id INT PRIMARY KEY, a INT, b INT, s VARCHAR(20), KEY (a))", n)
+		g.addf(0, "INSERT INTO facts%d VALUES %s", n, list(20+g.IntN(40), ", ", func(i int) string {
 			return fmt.Sprintf("(%d, %d, NULLIF(%d, 0), %s)", i, g.IntN(12), g.IntN(8), g.pick("'x'", "'yy'", "'日本'", "''", "NULL"))
 		}))
 	}
 	for n := range count {
-		g.add(n, "%s", g.relation(1+n%3))
+		g.addf(n, "%s", g.relation(1+n%3))
 	}
 }
 
@@ -56,7 +56,7 @@ func (g *generator) lookup(table string) string {
 func (g *generator) lookups() {
 	g.fill("tagged", tags, tagBytes)
 	for n := range 20 {
-		g.add(7*n, "%s", g.lookup("tagged"))
+		g.addf(7*n, "%s", g.lookup("tagged"))
 	}
 }
 
@@ -67,13 +67,13 @@ func (g *generator) reports() {
 	g.fill("report", 12000, 900)
 	g.fill("labelled", tags, tagBytes)
 	for session := range large {
-		g.together(small+session, `SELECT COUNT(*), SUM(CRC32(body)), SUM(IF(id = 1, SLEEP(4), 0))
+		g.togetherf(small+session, `SELECT COUNT(*), SUM(CRC32(body)), SUM(IF(id = 1, SLEEP(4), 0))
 			FROM (SELECT id, body FROM report ORDER BY id LIMIT %d) d`, 9000+g.IntN(3000))
 	}
 	for n := range small {
 		// Each waits for another length of time, so that some find the pool at its fullest.
-		g.together(n, `WITH RECURSIVE n (i) AS (SELECT SLEEP(%d / 2) UNION SELECT i + 1 FROM n WHERE i < 900)
+		g.togetherf(n, `WITH RECURSIVE n (i) AS (SELECT SLEEP(%d / 2) UNION SELECT i + 1 FROM n WHERE i < 900)
 			SELECT kind, COUNT(*) FROM n JOIN (SELECT id, kind FROM report UNION SELECT 0, 0) d ON id = i GROUP BY kind`, n+1)
-		g.together(n, "%s", g.lookup("labelled"))
+		g.togetherf(n, "%s", g.lookup("labelled"))
 	}
 }

@@ -45,12 +45,12 @@ type generator struct {
 	steps []Step
 }
 
-func (g *generator) add(session int, format string, args ...any) {
+func (g *generator) addf(session int, format string, args ...any) {
 	g.steps = append(g.steps, Step{Session: session, SQL: fmt.Sprintf(format, args...)})
 }
 
-func (g *generator) together(session int, format string, args ...any) {
-	g.add(session, format, args...)
+func (g *generator) togetherf(session int, format string, args ...any) {
+	g.addf(session, format, args...)
 	g.steps[len(g.steps)-1].Together = true
 }
 
@@ -67,9 +67,9 @@ func (g *generator) columns(n int) string {
 // that a fault of those shows in the queries and not as missing rows.
 func (g *generator) fill(table string, rows, bytes int) {
 	const batch = 1000
-	g.add(0, "CREATE TABLE %s (id INT PRIMARY KEY, kind INT, body VARCHAR(%d))", table, bytes)
+	g.addf(0, "CREATE TABLE %s (id INT PRIMARY KEY, kind INT, body VARCHAR(%d))", table, bytes)
 	for first := 0; first < rows; first += batch {
-		g.add(0, "INSERT INTO %s VALUES %s", table, list(batch, ", ", func(i int) string {
+		g.addf(0, "INSERT INTO %s VALUES %s", table, list(batch, ", ", func(i int) string {
 			return fmt.Sprintf("(%d, %d, RPAD('', %d, SHA2(%d, 256)))", first+i, g.IntN(50), bytes, g.Uint64())
 		}))
 	}
@@ -89,20 +89,20 @@ func (g *generator) dumps() {
 		{2 + g.IntN(10), "JSON", func(int) string { return g.pick("'[]'", `'{\"a\": [1, 2.5, null]}'`, "NULL") }},
 	} {
 		table := fmt.Sprint("dump", n)
-		g.add(0, "CREATE TABLE %s (%s) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4", table,
+		g.addf(0, "CREATE TABLE %s (%s) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4", table,
 			list(kind.columns, ", ", func(i int) string { return fmt.Sprintf("c%d %s", i, kind.typ) }))
-		g.add(0, "LOCK TABLES %s WRITE", table)
-		g.add(0, "ALTER TABLE %s DISABLE KEYS", table)
+		g.addf(0, "LOCK TABLES %s WRITE", table)
+		g.addf(0, "ALTER TABLE %s DISABLE KEYS", table)
 		for range statements {
 			var rows strings.Builder
 			for rows.Len() < statementBytes-1024 {
 				rows.WriteString(",(" + list(kind.columns, ",", kind.value) + ")")
 			}
-			g.add(0, "INSERT INTO %s VALUES %s", table, rows.String()[1:])
+			g.addf(0, "INSERT INTO %s VALUES %s", table, rows.String()[1:])
 		}
-		g.add(0, "ALTER TABLE %s ENABLE KEYS", table)
-		g.add(0, "UNLOCK TABLES")
-		g.add(1, "SELECT COUNT(*), SUM(CRC32(JSON_ARRAY(%s))) FROM %s", list(kind.columns, ",", func(i int) string { return fmt.Sprint("c", i) }), table)
+		g.addf(0, "ALTER TABLE %s ENABLE KEYS", table)
+		g.addf(0, "UNLOCK TABLES")
+		g.addf(1, "SELECT COUNT(*), SUM(CRC32(JSON_ARRAY(%s))) FROM %s", list(kind.columns, ",", func(i int) string { return fmt.Sprint("c", i) }), table)
 	}
 }
 
@@ -112,10 +112,10 @@ func (g *generator) sorts() {
 	g.fill("sorted", rows, 900)
 	for _, buffer := range []string{"4194304", "DEFAULT"} {
 		for session := range sessions {
-			g.add(session, "SET sort_buffer_size = %s", buffer)
+			g.addf(session, "SET sort_buffer_size = %s", buffer)
 		}
 		for session := range sessions {
-			g.together(session, "SELECT id, body FROM sorted ORDER BY body %s LIMIT %d, 3"+ordered, g.pick("ASC", "DESC"), rows-3-g.IntN(500))
+			g.togetherf(session, "SELECT id, body FROM sorted ORDER BY body %s LIMIT %d, 3"+ordered, g.pick("ASC", "DESC"), rows-3-g.IntN(500))
 		}
 	}
 }
@@ -123,23 +123,23 @@ func (g *generator) sorts() {
 // triggers updates audited tables. Each open instance of a table holds the parsed bodies of its triggers.
 func (g *generator) triggers() {
 	const tables, columns = 60, 30
-	g.add(0, "CREATE TABLE audit (id INT AUTO_INCREMENT PRIMARY KEY, tab INT, col INT, was VARCHAR(30), now VARCHAR(30))")
+	g.addf(0, "CREATE TABLE audit (id INT AUTO_INCREMENT PRIMARY KEY, tab INT, col INT, was VARCHAR(30), now VARCHAR(30))")
 	for n := range tables {
-		g.add(0, "CREATE TABLE audited%d (id INT PRIMARY KEY, %s)", n, g.columns(columns))
+		g.addf(0, "CREATE TABLE audited%d (id INT PRIMARY KEY, %s)", n, g.columns(columns))
 		for _, event := range [][3]string{{"INSERT", "NULL", "NEW.c#"}, {"UPDATE", "OLD.c#", "NEW.c#"}, {"DELETE", "OLD.c#", "NULL"}} {
 			check := fmt.Sprintf("IF NOT (%[2]s <=> %[3]s) THEN INSERT INTO audit (tab, col, was, now) VALUES (%[1]d, #, %[2]s, %[3]s); END IF;",
 				n, event[1], event[2])
-			g.add(0, "CREATE TRIGGER audited%[1]d_%[2]s AFTER %[2]s ON audited%[1]d FOR EACH ROW BEGIN %[3]s END", n, event[0],
+			g.addf(0, "CREATE TRIGGER audited%[1]d_%[2]s AFTER %[2]s ON audited%[1]d FOR EACH ROW BEGIN %[3]s END", n, event[0],
 				list(columns, " ", func(i int) string { return strings.ReplaceAll(check, "#", fmt.Sprint(i)) }))
 		}
-		g.add(0, "INSERT INTO audited%d (id, c0) VALUES (1, 1)", n)
+		g.addf(0, "INSERT INTO audited%d (id, c0) VALUES (1, 1)", n)
 	}
 	for session := range cacheInstances {
 		for n := range tables {
-			g.add(session, "UPDATE audited%d SET c%d = %d WHERE id = 1", n, g.IntN(columns), g.IntN(1000))
+			g.addf(session, "UPDATE audited%d SET c%d = %d WHERE id = 1", n, g.IntN(columns), g.IntN(1000))
 		}
 	}
-	g.add(0, "SELECT tab, col, was, now FROM audit ORDER BY id"+ordered)
+	g.addf(0, "SELECT tab, col, was, now FROM audit ORDER BY id"+ordered)
 }
 
 // wideTables uses tables with hundreds of columns from every instance of the table cache.
@@ -147,14 +147,14 @@ func (g *generator) wideTables() {
 	const tables = 60
 	for n := range tables {
 		columns := 200 + g.IntN(200)
-		g.add(0, "CREATE TABLE wide%d (id INT PRIMARY KEY, %s)", n, list(columns, ", ", func(i int) string {
+		g.addf(0, "CREATE TABLE wide%d (id INT PRIMARY KEY, %s)", n, list(columns, ", ", func(i int) string {
 			return fmt.Sprintf("c%d %s", i, g.pick("INT", "BIGINT", "DECIMAL(8,2)", "VARCHAR(4)", "TINYINT", "SMALLINT"))
 		}))
-		g.add(0, "INSERT INTO wide%d VALUES (1, %s)", n, list(columns, ", ", func(int) string { return fmt.Sprint(g.IntN(100)) }))
+		g.addf(0, "INSERT INTO wide%d VALUES (1, %s)", n, list(columns, ", ", func(int) string { return fmt.Sprint(g.IntN(100)) }))
 	}
 	for session := range cacheInstances {
 		for n := range tables {
-			g.add(session, g.pick("SELECT * FROM wide%d", "SELECT DISTINCT * FROM wide%[1]d UNION SELECT * FROM wide%[1]d",
+			g.addf(session, g.pick("SELECT * FROM wide%d", "SELECT DISTINCT * FROM wide%[1]d UNION SELECT * FROM wide%[1]d",
 				"UPDATE wide%d SET c7 = c7 + 1"), n)
 		}
 	}
@@ -164,20 +164,20 @@ func (g *generator) wideTables() {
 func (g *generator) manyTables() {
 	const tables, group = 1500, 10
 	for n := range tables {
-		g.add(0, "CREATE TABLE tenant%d (id INT PRIMARY KEY, parent INT, %s, KEY (c0), FOREIGN KEY (parent) REFERENCES tenant%d (id))",
+		g.addf(0, "CREATE TABLE tenant%d (id INT PRIMARY KEY, parent INT, %s, KEY (c0), FOREIGN KEY (parent) REFERENCES tenant%d (id))",
 			n, g.columns(10+g.IntN(20)), n-n%group)
-		g.add(n%cacheInstances, "INSERT INTO tenant%d (id, parent, c0) VALUES (1, 1, %d)", n, g.IntN(1000))
+		g.addf(n%cacheInstances, "INSERT INTO tenant%d (id, parent, c0) VALUES (1, 1, %d)", n, g.IntN(1000))
 	}
 	for range 3 * tables {
 		n := g.IntN(tables)
-		g.add(g.IntN(1000), "SELECT * FROM tenant%d a JOIN tenant%d b ON b.id = a.parent", n, n-n%group)
+		g.addf(g.IntN(1000), "SELECT * FROM tenant%d a JOIN tenant%d b ON b.id = a.parent", n, n-n%group)
 	}
 	for _, view := range []string{
 		"TABLE_NAME, COLUMN_NAME, COLUMN_TYPE, COLLATION_NAME FROM information_schema.COLUMNS",
 		"TABLE_NAME, COLUMN_NAME, REFERENCED_TABLE_NAME FROM information_schema.KEY_COLUMN_USAGE",
 		"TABLE_NAME, ENGINE, ROW_FORMAT, TABLE_COLLATION FROM information_schema.TABLES",
 	} {
-		g.add(0, "SELECT %s WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME LIKE 'tenant%%' ORDER BY 1", view)
+		g.addf(0, "SELECT %s WHERE TABLE_SCHEMA = DATABASE() AND TABLE_NAME LIKE 'tenant%%' ORDER BY 1", view)
 	}
 }
 
@@ -185,10 +185,10 @@ func (g *generator) manyTables() {
 func (g *generator) views() {
 	const tables, rounds = 100, 4
 	for n := range tables {
-		g.add(0, "CREATE TABLE base%d (id INT PRIMARY KEY, kind INT, amount INT)", n)
-		g.add(0, "INSERT INTO base%d VALUES %s", n, list(20, ", ", func(i int) string { return fmt.Sprintf("(%d, %d, %d)", i, g.IntN(4), g.IntN(100)) }))
-		g.add(0, "CREATE VIEW merged%d AS SELECT a.id, a.kind, b.amount FROM base%[1]d a JOIN base%d b USING (id)", n, g.IntN(n+1))
-		g.add(0, "CREATE VIEW summed%d AS SELECT kind, SUM(amount) amount FROM merged%[1]d GROUP BY kind", n)
+		g.addf(0, "CREATE TABLE base%d (id INT PRIMARY KEY, kind INT, amount INT)", n)
+		g.addf(0, "INSERT INTO base%d VALUES %s", n, list(20, ", ", func(i int) string { return fmt.Sprintf("(%d, %d, %d)", i, g.IntN(4), g.IntN(100)) }))
+		g.addf(0, "CREATE VIEW merged%d AS SELECT a.id, a.kind, b.amount FROM base%[1]d a JOIN base%d b USING (id)", n, g.IntN(n+1))
+		g.addf(0, "CREATE VIEW summed%d AS SELECT kind, SUM(amount) amount FROM merged%[1]d GROUP BY kind", n)
 	}
 	for range rounds {
 		for session := range cacheInstances {
@@ -198,7 +198,7 @@ func (g *generator) views() {
 					Session: session, SQL: fmt.Sprintf("SELECT * FROM %s%d WHERE kind = ? AND amount > ?", view, n), Args: []any{g.IntN(4), g.IntN(50)},
 				})
 			}
-			g.add(session, "ALTER TABLE base%d ADD extra%d INT", g.IntN(tables), len(g.steps))
+			g.addf(session, "ALTER TABLE base%d ADD extra%d INT", g.IntN(tables), len(g.steps))
 		}
 	}
 }
