@@ -8,7 +8,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 //
 // +kubebuilder:object:root=true
 // +kubebuilder:subresource:status
-// +kubebuilder:resource:shortName={mybs},categories={mysql,backup}
+// +kubebuilder:resource:shortName={mybs},categories={mysql}
 // +kubebuilder:printcolumn:name="Cluster",type=string,JSONPath=`.spec.mysqlClusterRef.name`
 // +kubebuilder:printcolumn:name="Host",type=string,JSONPath=`.spec.databaseHost`,priority=1
 // +kubebuilder:printcolumn:name="Schedule",type=string,JSONPath=`.spec.schedule`

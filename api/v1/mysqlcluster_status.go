@@ -88,6 +88,14 @@ type MySQLClusterStatus struct {
 	// +optional
 	Restore *ClusterRestoreStatus `json:"restore,omitempty"`
 
+	// appliedRestores names the last 100 MySQLRestores that have replaced the data, oldest first. A new MySQLRestore with
+	// one of these names fails, so that a manifest that is applied again removes no later writes.
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=253
+	// +listType=atomic
+	// +optional
+	AppliedRestores []string `json:"appliedRestores,omitempty"`
+
 	// sites is the state of spec.sites.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=status,displayName="Sites"

@@ -1604,6 +1604,11 @@ func (in *MySQLClusterStatus) DeepCopyInto(out *MySQLClusterStatus) {
 		*out = new(ClusterRestoreStatus)
 		(*in).DeepCopyInto(*out)
 	}
+	if in.AppliedRestores != nil {
+		in, out := &in.AppliedRestores, &out.AppliedRestores
+		*out = make([]string, len(*in))
+		copy(*out, *in)
+	}
 	if in.Sites != nil {
 		in, out := &in.Sites, &out.Sites
 		*out = new(SitesStatus)

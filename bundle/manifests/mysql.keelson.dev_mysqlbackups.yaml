@@ -11,7 +11,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

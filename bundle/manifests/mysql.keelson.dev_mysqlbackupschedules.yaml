@@ -11,7 +11,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

@@ -11,7 +11,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores

@@ -11,7 +11,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLTableRestore
     listKind: MySQLTableRestoreList
     plural: mysqltablerestores

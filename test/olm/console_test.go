@@ -137,12 +137,11 @@ func TestFirstExampleHasBackupsAndAutopilot(t *testing.T) {
 	}
 }
 
-func TestBackupKindsAreInBackupCategory(t *testing.T) {
+// kubectl prefers a category to a resource of the same name, so `kubectl delete backup --all` would delete our objects.
+func TestNoCategoryHidesAnotherResource(t *testing.T) {
 	for _, crd := range sourceCRDs(t) {
-		names := crd.Spec.Names
-		want := slices.Contains([]string{"MySQLBackup", "MySQLBackupSchedule", "MySQLRestore", "MySQLTableRestore"}, names.Kind)
-		if slices.Contains(names.Categories, "backup") != want || !slices.Contains(names.Categories, "mysql") {
-			t.Errorf("%s has the categories %q; want mysql, and backup only on the backup kinds", names.Kind, names.Categories)
+		if names := crd.Spec.Names; slices.Contains(names.Categories, "backup") || !slices.Contains(names.Categories, "mysql") {
+			t.Errorf("%s has the categories %q; want mysql, and not backup", names.Kind, names.Categories)
 		}
 	}
 }

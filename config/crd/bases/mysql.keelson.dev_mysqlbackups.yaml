@@ -10,7 +10,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

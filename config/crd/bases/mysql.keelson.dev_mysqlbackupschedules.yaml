@@ -10,7 +10,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

@@ -3795,6 +3795,16 @@ spec:
               status is the observed state of the cluster. observedGeneration is -1 until the operator has reconciled it, because
               tools that wait for readiness (Flux, helm --wait) treat an object without a status as ready.
             properties:
+              appliedRestores:
+                description: |-
+                  appliedRestores names the last 100 MySQLRestores that have replaced the data, oldest first. A new MySQLRestore with
+                  one of these names fails, so that a manifest that is applied again removes no later writes.
+                items:
+                  maxLength: 253
+                  type: string
+                maxItems: 100
+                type: array
+                x-kubernetes-list-type: atomic
               autopilot:
                 description: autopilot is what the autopilot has applied, is doing
                   and recommends. Do not edit it.

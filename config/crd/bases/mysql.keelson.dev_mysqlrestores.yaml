@@ -10,7 +10,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores

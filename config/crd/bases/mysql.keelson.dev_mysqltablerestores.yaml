@@ -10,7 +10,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLTableRestore
     listKind: MySQLTableRestoreList
     plural: mysqltablerestores

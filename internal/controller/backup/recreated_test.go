@@ -109,6 +109,41 @@ func TestRecreatedRestoreDoesNotRunAgain(t *testing.T) {
 	}
 }
 
+// A GitOps tool applies the manifest, which has no record of the run.
+func TestRestoreThatIsAppliedAgainIsRefused(t *testing.T) {
+	t.Parallel()
+	for name, finish := range map[string]func(*env){
+		"it is the latest": func(e *env) {
+			e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+				s.Restore.Step, s.Restore.Point = mysqlv1.RestoreDone, &mysqlv1.RestorePoint{}
+			})
+		},
+		"only the object shows it": func(e *env) {
+			e.editStatus(func(s *mysqlv1.MySQLClusterStatus) { s.Restore = nil })
+			undo := get(e, "undo", &mysqlv1.MySQLRestore{})
+			undo.Status.Phase = mysqlv1.OperationCompleted
+			e.must(e.api.Status().Update(e.t.Context(), undo))
+		},
+	} {
+		e := newEnv(t)
+		e.newCluster(nil)
+		e.runInstances(corev1.PodRunning, corev1.PodRunning, corev1.PodRunning)
+		e.newRestore()
+		finish(e)
+		e.reconcile(e.restores, "shop")
+		first := get(e, "undo", &mysqlv1.MySQLRestore{})
+		e.must(e.api.Delete(t.Context(), first))
+		for _, again := range []string{"undo", "undo-2"} {
+			e.create(&mysqlv1.MySQLRestore{ObjectMeta: e.meta(again), Spec: first.Spec})
+			e.reconcile(e.restores, "shop")
+		}
+		e.want(get(e, "undo", &mysqlv1.MySQLRestore{}).Status.Conditions, mysqlv1.ConditionComplete, mysqlv1.ReasonRestoreFailed, "give it a new name")
+		if running := e.cluster().Status.Restore; running == nil || running.Name != "undo-2" {
+			t.Errorf("%s: status.restore = %+v, want the restore with the new name", name, running)
+		}
+	}
+}
+
 func TestRecreatedTableRestoreDoesNotRunAgain(t *testing.T) {
 	t.Parallel()
 	e := newTableEnv(t)

@@ -66,12 +66,15 @@ type state struct {
 	restores []*mysqlv1.MySQLRestore
 	// unrecorded are the finished MySQLRestores whose record is outdated.
 	unrecorded []*mysqlv1.MySQLRestore
+	// completed names the MySQLRestores that have completed.
+	completed []string
 	// progress is that of the Job, if it was observed.
 	progress *mysqlv1.Progress
 }
 
 func (s *state) hasWork() bool {
-	return len(s.restores)+len(s.unrecorded) > 0 || s.continues() && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
+	return len(s.restores)+len(s.unrecorded) > 0 || s.hasUnlisted() ||
+		s.continues() && (active(s.cluster.Status.Restore) || needsRecovery(s.cluster))
 }
 
 // continues reports whether the cluster's restore goes on. In a cluster that is being deleted it does so only to abort,
@@ -109,6 +112,11 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 }
 
 func (r *Reconciler) work(ctx context.Context, s *state) error {
+	if s.hasUnlisted() {
+		if err := r.store(ctx, s, s.cluster.Status); err != nil {
+			return err
+		}
+	}
 	if !s.continues() {
 		return r.reconcileRestores(ctx, s)
 	}
@@ -135,6 +143,7 @@ func (r *Reconciler) advance(ctx context.Context, s *state) error {
 // store writes the cluster's status by compare-and-swap on the resource version that was read.
 func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLClusterStatus) error {
 	before := s.cluster.Status.Restore
+	status.AppliedRestores = appliedRestores(status, s.completed)
 	if equality.Semantic.DeepEqual(s.cluster.Status, status) {
 		return nil
 	}
@@ -144,11 +153,15 @@ func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLCl
 		return err
 	}
 	s.cluster = cluster
-	if now := status.Restore; before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC || before.Attempts != now.Attempts {
+	if now := status.Restore; beginsStep(before, now) {
 		logr.FromContextOrDiscard(ctx).Info("Restore step began", "step", now.Step, "message", now.Message)
 		r.Events.Publish(cluster, []events.Event{stepEvent(now)})
 	}
 	return nil
+}
+
+func beginsStep(before, now *mysqlv1.ClusterRestoreStatus) bool {
+	return now != nil && (before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC || before.Attempts != now.Attempts)
 }
 
 func stepEvent(r *mysqlv1.ClusterRestoreStatus) events.Event {

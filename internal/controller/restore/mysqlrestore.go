@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -76,6 +77,9 @@ func reportOf(restore *mysqlv1.MySQLRestore, cluster *mysqlv1.MySQLCluster, now 
 		return progressOf(cluster.Status, operation.Of(cluster, now)), true
 	case restore.Status.Phase == mysqlv1.OperationRunning:
 		return failure("the cluster's status no longer has this restore; check the cluster before you try again"), true
+	case slices.Contains(cluster.Status.AppliedRestores, restore.Name):
+		return failure("a MySQLRestore of this name has already replaced the data of %s, and running it again would remove "+
+			"the later writes; delete it, or to restore again, give it a new name", name), true
 	}
 	if answer := operation.Of(cluster, now).Ask(operation.Restore); answer.Blocks() {
 		return failure("%s", answer.Message), true

@@ -41,7 +41,11 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 		return nil, fmt.Errorf("list MySQLRestores: %w", err)
 	}
 	for i := range list.Items {
-		switch r := &list.Items[i]; {
+		r := &list.Items[i]
+		if r.Spec.MySQLClusterRef.Name == key.Name && r.Status.Phase == mysqlv1.OperationCompleted {
+			s.completed = append(s.completed, r.Name)
+		}
+		switch {
 		case r.Spec.MySQLClusterRef.Name != key.Name || r.DeletionTimestamp != nil:
 		case !r.Status.Phase.Finished():
 			s.restores = append(s.restores, r)

@@ -57,7 +57,7 @@ const DirBeforeRestore = "before-restore"
 // DirStaging is the directory of the data volume in which a restore Job builds the data of a new cluster.
 const DirStaging = "staging"
 
-// OwnerRestore is the field owner of status.restore and status.origin.
+// OwnerRestore is the field owner of status.restore, status.appliedRestores and status.origin.
 const OwnerRestore = "mysql-operator/restore"
 
 // OwnerBackup is the field owner of status.backup, the backup conditions and the objects that backups need.

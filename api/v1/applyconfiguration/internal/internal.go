@@ -1359,6 +1359,12 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLClusterStatus
   map:
     fields:
+    - name: appliedRestores
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: autopilot
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.AutopilotStatus

@@ -13,7 +13,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackup
     listKind: MySQLBackupList
     plural: mysqlbackups

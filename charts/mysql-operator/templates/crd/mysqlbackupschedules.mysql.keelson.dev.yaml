@@ -13,7 +13,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLBackupSchedule
     listKind: MySQLBackupScheduleList
     plural: mysqlbackupschedules

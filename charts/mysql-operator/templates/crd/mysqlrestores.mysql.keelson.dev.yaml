@@ -13,7 +13,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLRestore
     listKind: MySQLRestoreList
     plural: mysqlrestores

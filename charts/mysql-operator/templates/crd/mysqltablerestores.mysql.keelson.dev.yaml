@@ -13,7 +13,6 @@ spec:
   names:
     categories:
     - mysql
-    - backup
     kind: MySQLTableRestore
     listKind: MySQLTableRestoreList
     plural: mysqltablerestores

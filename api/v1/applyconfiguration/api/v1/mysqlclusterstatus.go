@@ -48,6 +48,9 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
 	// restore is the progress of the most recent restore.
 	Restore *ClusterRestoreStatusApplyConfiguration `json:"restore,omitempty"`
+	// appliedRestores names the last 100 MySQLRestores that have replaced the data, oldest first. A new MySQLRestore with
+	// one of these names fails, so that a manifest that is applied again removes no later writes.
+	AppliedRestores []string `json:"appliedRestores,omitempty"`
 	// sites is the state of spec.sites.
 	Sites *SitesStatusApplyConfiguration `json:"sites,omitempty"`
 	// import is the progress of spec.import. Do not edit it.
@@ -205,6 +208,16 @@ func (b *MySQLClusterStatusApplyConfiguration) WithBackup(value *ClusterBackupSt
 // If called multiple times, the Restore field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithRestore(value *ClusterRestoreStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Restore = value
+	return b
+}
+
+// WithAppliedRestores adds the given value to the AppliedRestores field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the AppliedRestores field.
+func (b *MySQLClusterStatusApplyConfiguration) WithAppliedRestores(values ...string) *MySQLClusterStatusApplyConfiguration {
+	for i := range values {
+		b.AppliedRestores = append(b.AppliedRestores, values[i])
+	}
 	return b
 }
 
