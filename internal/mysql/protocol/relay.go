@@ -21,7 +21,7 @@ func (c *Conn) Relay(socket net.Conn, rewrite func(query string) string) {
 		return // the client reports it
 	}
 	replies.Go(func() {
-		_, _ = io.Copy(socket, c.transport) // the client notices a failure
+		_, _ = io.Copy(client.transport, c.transport) // the client notices a failure
 		client.Close()
 	})
 	for {
