@@ -22,6 +22,7 @@ const secondAccount = "pool"
 // pair is an instance with a full buffer pool, and the plain server that it is compared with.
 type pair struct {
 	*world
+	mebibytes int64
 	reference *plain.Reference
 	// ours and theirs are the idle sessions of the application on the instance and on the plain server.
 	ours, theirs []*sql.Conn
@@ -51,10 +52,10 @@ func startReference(t *testing.T) *plain.Reference {
 
 func comparedAt(t *testing.T, mebibytes []int64, test func(*pair)) {
 	t.Helper()
-	atSizes(t, mebibytes, func(w *world, _ int64) {
+	atSizes(t, mebibytes, func(w *world, size int64) {
 		w.admin("db-0").exec("CREATE USER " + secondAccount + " IDENTIFIED BY " + strconv.Quote(w.owner().password))
 		w.admin("db-0").exec("GRANT ALL ON app.* TO " + secondAccount)
-		test(&pair{world: w, reference: startReference(w.t)})
+		test(&pair{world: w, mebibytes: size, reference: startReference(w.t)})
 	})
 }
 

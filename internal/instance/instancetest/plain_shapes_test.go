@@ -7,7 +7,6 @@ package instancetest
 import (
 	"context"
 	"flag"
-	"path"
 	"regexp"
 	"slices"
 	"strings"
@@ -28,11 +27,11 @@ func TestPlainShapesGiveTheSameAnswers(t *testing.T) {
 	if err != nil {
 		t.Fatalf("-plain.shapes: %v", err)
 	}
-	shapes := slices.DeleteFunc(plain.Shapes(*plainSeed), func(s plain.Shape) bool { return !pattern.MatchString(s.Name) })
-	if len(shapes) == 0 {
-		t.Fatalf("-plain.shapes=%s selects no shape", pattern)
-	}
 	comparedAt(t, sizesOfShapes(t), func(p *pair) {
+		shapes := slices.DeleteFunc(plain.Shapes(*plainSeed, p.mebibytes), func(s plain.Shape) bool { return !pattern.MatchString(s.Name) })
+		if len(shapes) == 0 {
+			p.t.Fatalf("-plain.shapes=%s selects no shape", pattern)
+		}
 		for _, shape := range shapes {
 			p.besideIdleSessions(shape.Name, func(ctx context.Context) { p.compareShape(ctx, shape) })
 		}
@@ -61,5 +60,6 @@ func (p *pair) compareShape(ctx context.Context, shape plain.Shape) {
 			p.t.Errorf("%s, seed %d, step %d: %.600s\n   plain | %s\ninstance | %s", shape.Name, *plainSeed, i, step.SQL, theirs[i], ours[i])
 		}
 	}
-	p.t.Logf("total of %s: %d statements, %d errors, %d wrong answers", path.Base(p.t.Name())+" "+shape.Name, len(shape.Steps), differences[true], differences[false])
+	p.t.Logf("total of %s at %dMi: %d statements, %d errors, %d other differences",
+		shape.Name, p.mebibytes, len(shape.Steps), differences[true], differences[false])
 }

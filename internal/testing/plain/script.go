@@ -23,9 +23,9 @@ var (
 	// error is then printed, and compared like any other output. A list of errors stays: it hides a choice between them.
 	dropped = regexp.MustCompile(`(?im)^[ \t]*(--[ \t]*)?(remove_file|remove_files_wildcard|rmdir|force-rmdir|enable_abort_on_error)\b.*$|` +
 		`^[ \t]*(--[ \t]*)?error[ \t]+\w+[ \t]*;?[ \t]*$`)
-	// outside are commands that run programs, change files or stop the server, and statements that outlive a session.
+	// outside are commands that run programs, change files or accounts, or stop the server, and XA PREPARE.
 	outside = regexp.MustCompile(command + `(exec|execw|exec_in_background|system|perl|output|chmod|mkdir|rmdir|force-\w+|` +
-		`(write|append|copy|move|remove|list)_file\w*|shutdown\w*|send_shutdown|restart|xa[ \t]+prepare)\b`)
+		`(write|append|copy|move|remove|list)_file\w*|shutdown\w*|send_shutdown|restart|change_user|xa[ \t]+prepare)\b`)
 	source  = regexp.MustCompile(command + `source[ \t]+([^\s;|]+)`)
 	connect = regexp.MustCompile(command + `connect\b(.*)`)
 	// ownSocket matches the arguments of a connect that uses the socket of the server under test.

@@ -50,8 +50,8 @@ func TestDifferenceShowsTheStatementAndBothOutputs(t *testing.T) {
 }
 
 func TestShapesDependOnlyOnTheSeed(t *testing.T) {
-	first, other := Shapes(1), Shapes(2)
-	for i, shape := range Shapes(1) {
+	first, other := Shapes(1, 1024), Shapes(2, 1024)
+	for i, shape := range Shapes(1, 1024) {
 		if !reflect.DeepEqual(shape, first[i]) || reflect.DeepEqual(shape, other[i]) {
 			t.Errorf("%s does not follow its seed", shape.Name)
 		}

@@ -14,8 +14,8 @@ type Shape struct {
 	Steps []Step
 }
 
-// Shapes generates the shapes of a seed. Each has its own tables.
-func Shapes(seed uint64) (shapes []Shape) {
+// Shapes generates the shapes of a seed for a memory limit. Each has its own tables.
+func Shapes(seed uint64, mebibytes int64) (shapes []Shape) {
 	for _, kind := range []struct {
 		name     string
 		generate func(*generator)
@@ -30,7 +30,7 @@ func Shapes(seed uint64) (shapes []Shape) {
 		{"tables", (*generator).manyTables},
 		{"views", (*generator).views},
 	} {
-		g := &generator{Rand: rand.New(rand.NewPCG(seed, uint64(len(shapes))))} //nolint:gosec // no secret
+		g := &generator{Rand: rand.New(rand.NewPCG(seed, uint64(len(shapes)))), small: mebibytes < 1024} //nolint:gosec // no secret
 		kind.generate(g)
 		shapes = append(shapes, Shape{kind.name, g.steps})
 	}
@@ -43,6 +43,16 @@ const cacheInstances = 16
 type generator struct {
 	*rand.Rand
 	steps []Step
+	small bool
+}
+
+// fitting returns how many sessions may hold several MiB each. Below 1Gi, a quarter as much memory is left for
+// statements, and an instance is right to refuse what would kill it.
+func (g *generator) fitting(sessions int) int {
+	if g.small {
+		return sessions / 4
+	}
+	return sessions
 }
 
 func (g *generator) addf(session int, format string, args ...any) {
@@ -108,7 +118,8 @@ func (g *generator) dumps() {
 
 // sorts runs 50 sorts at once, with MySQL's sort buffer and with a commonly configured one.
 func (g *generator) sorts() {
-	const sessions, rows = 50, 6000
+	const rows = 6000
+	sessions := g.fitting(50)
 	g.fill("sorted", rows, 900)
 	for _, buffer := range []string{"4194304", "DEFAULT"} {
 		for session := range sessions {
@@ -191,7 +202,7 @@ func (g *generator) views() {
 		g.addf(0, "CREATE VIEW summed%d AS SELECT kind, SUM(amount) amount FROM merged%[1]d GROUP BY kind", n)
 	}
 	for range rounds {
-		for session := range cacheInstances {
+		for session := range g.fitting(cacheInstances) {
 			for n := range tables {
 				view := []string{"merged", "summed"}[(session+n)%2]
 				g.steps = append(g.steps, Step{
