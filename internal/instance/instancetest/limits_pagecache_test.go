@@ -37,7 +37,7 @@ func TestLimitsCanBeLoweredAfterMoreBinlogThanTheLimit(t *testing.T) {
 		for range mebibytes / 2 { // the binlog has the row before and after
 			app.exec("UPDATE page SET version = version + 1")
 		}
-		w.catchUp("db-1")
+		w.admin("db-1").exec("DO WAIT_FOR_EXECUTED_GTID_SET('" + app.query("SELECT @@GLOBAL.gtid_executed") + "')")
 	}
 	write(from)
 	for name, n := range w.instances {
