@@ -92,12 +92,12 @@ func (u *terminalSession) await(t *testing.T, text string) {
 }
 
 // runInPod runs a command as a container runtime does: in a terminal of its own, and without a locale.
-func runInPod(ctx context.Context, t *testing.T, path string, command []string, in io.Reader, out io.Writer) error {
+func runInPod(ctx context.Context, t *testing.T, path string, p Process) error {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
 	outside, inside := openTerminal(t)
-	cmd := exec.CommandContext(ctx, command[0], command[1:]...)
+	cmd := exec.CommandContext(ctx, p.Command[0], p.Command[1:]...)
 	cmd.Env = []string{"TERM=xterm", "MYSQL_HISTFILE=/dev/null", "PATH=" + path + ":/usr/bin:/bin"}
 	cmd.Stdin, cmd.Stdout, cmd.Stderr = inside, inside, inside
 	cmd.SysProcAttr = &syscall.SysProcAttr{Setsid: true, Setctty: true}
@@ -105,8 +105,8 @@ func runInPod(ctx context.Context, t *testing.T, path string, command []string, 
 		return err
 	}
 	_ = inside.Close()
-	go func() { _, _ = io.Copy(outside, in) }()
-	_, _ = io.Copy(out, outside) // it fails when the command has exited
+	go func() { _, _ = io.Copy(outside, p.In) }()
+	_, _ = io.Copy(p.Out, outside) // it fails when the command has exited
 	return cmd.Wait()
 }
 
@@ -124,7 +124,8 @@ func (s shellServer) interactive(t *testing.T, path string) *terminalSession {
 			for i, arg := range p.Command {
 				p.Command[i] = s.local.Replace(arg)
 			}
-			return runInPod(ctx, t, path, p.Command, p.In, io.MultiWriter(p.Out, out))
+			p.Out = io.MultiWriter(p.Out, out)
+			return runInPod(ctx, t, path, p)
 		}
 		return runTool(t, Tool{Exec: run, Clock: slowTypist{}}, healthy(), in, "shell", "orders")
 	})
@@ -219,7 +220,7 @@ func TestPrintedClientCommandsSendTextUnchanged(t *testing.T) {
 				if _, err := term.MakeRaw(int(in.Fd())); err != nil { // as kubectl does
 					return ran{err: err}
 				}
-				return ran{err: runInPod(t.Context(), t, mysqld.Bin(t), command, in, out)}
+				return ran{err: runInPod(t.Context(), t, mysqld.Bin(t), Process{Command: command, In: in, Out: out})}
 			}), "é😀\tx")
 		})
 	}
