@@ -12,6 +12,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/instance/pagecache"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -144,6 +145,9 @@ func (m *Manager) start(rec marker.Record) error {
 	var check *recovery
 	if elected && !rec.Clean {
 		check = &recovery{binlog: m.offline.binlog, substantial: m.offline.substantial}
+	}
+	if !rec.Clean {
+		pagecache.Settle(m.cfg.Paths.Datadir())
 	}
 	next := rec
 	m.setStarted(true)

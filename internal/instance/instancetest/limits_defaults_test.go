@@ -97,6 +97,27 @@ func TestLimitsAdmitTheStatementsOfMysqldump(t *testing.T) {
 	})
 }
 
+// The table is larger than the buffer pool, and smaller than the memory that is reserved for statements.
+func TestLimitsCacheTablesBesideThePool(t *testing.T) {
+	const mebibytes = 260
+	w := limitedWorld(t, 0, 1024)
+	w.commits("loading", createBulk, insertBulk(mebibytes))
+	scans := slices.Repeat([]string{"SELECT MAX(body) FROM bulk"}, 3)
+	read := func() int64 { return w.instances["db-0"].fromProc("io", `(?m)^read_bytes: (\d+)`) >> 20 }
+	w.commits("the first scans", scans...)
+	before := read()
+	w.commits("further scans", scans...)
+	if again := read() - before; again > mebibytes/4 {
+		t.Errorf("%d MiB were read from the disk again", again)
+	}
+
+	w.instances["db-0"].restartContainer(func() {})
+	w.commits("a scan after a crash", scans[0])
+	if got := read(); got < mebibytes {
+		t.Errorf("after a crash, only %d MiB were read from the disk, so the recovery has trusted the cache", got)
+	}
+}
+
 func TestLimitsAdmitAsManyConnectionsAsMySQL(t *testing.T) {
 	atSizes(t, []int64{1024}, func(w *world, _ int64) {
 		w.idleCrowd(151, "SELECT 1 UNION SELECT 2").leave()

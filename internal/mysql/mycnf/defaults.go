@@ -34,6 +34,7 @@ func defaults(in Input) []option {
 		b.memoryOptions(),
 		size("innodb_redo_log_capacity", redoCapacity(b.limit, in.VolumeSize)),
 		size("innodb_log_buffer_size", b.logBuffer),
+		flushMethod(b),
 		readThreads(in),
 		// With the default of 25, a restarted instance would take over with a mostly empty buffer pool.
 		number("innodb_buffer_pool_dump_pct", 100),
@@ -59,6 +60,16 @@ func defaults(in Input) []option {
 		option{"log_error_services", "log_filter_internal;log_sink_internal"}, // parsed by the manager
 		number("log_error_verbosity", 2),
 	)
+}
+
+// flushMethod lets the kernel cache tables in the memory that is reserved for statements and the applier. That memory
+// is mostly unused, and the kernel frees its cache at once. Beside a large pool, it would cache mostly the same pages.
+func flushMethod(b Budget) option {
+	const name, largePercent = "innodb_flush_method", 60
+	if b.Pool >= b.limit/100*largePercent {
+		return option{name, "O_DIRECT"}
+	}
+	return option{name, "fsync"}
 }
 
 // maxUserConnections returns the connection limit of one account, based on the configured or default max_connections.

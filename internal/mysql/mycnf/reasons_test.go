@@ -83,7 +83,10 @@ func reasons() []reason {
 		{keyWorkers + " " + keyQueue, "Replicas apply with as many workers as the memory budget allows", ""},
 		{"binlog_transaction_dependency_tracking", "On MySQL 8.0, a replica would apply in parallel only what the primary committed in parallel", ""},
 		{"rpl_stop_replica_timeout", "A `STOP REPLICA` that waits for a long statement would block other sessions for up to a year", ""},
-		{"innodb_flush_method", "As in later series. MySQL 8.0 would cache every page a second time, within the memory limit", ""},
+		{
+			"innodb_flush_method", "While the pool is less than 60% of the memory, the [page cache](../sizing.md#the-page-cache) holds further pages. " +
+				"A spec may say `O_DIRECT`, but that has no effect", "TestLimitsCacheTablesBesideThePool",
+		},
 		{"log_error_services log_error_verbosity", "They have MySQL's values, and a change is reverted because the instance manager reads the log", ""},
 	}
 }

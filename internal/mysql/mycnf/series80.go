@@ -10,8 +10,6 @@ func defaults80(v version.MySQL) []option {
 		return nil
 	}
 	return []option{
-		// With the default, fsync, every page would be cached a second time within the container's memory limit.
-		{"innodb_flush_method", "O_DIRECT"},
 		// With the default, COMMIT_ORDER, a replica applies in parallel only what the primary committed in parallel.
 		{"binlog_transaction_dependency_tracking", "WRITESET"},
 	}
