@@ -58,7 +58,7 @@ type versus struct {
 	table       *strings.Builder
 }
 
-// TestPlainBenchmark is run by `make bench-plain`. It fails if a server is OOM-killed, never because a target is missed.
+// TestPlainBenchmark is run by `make bench-plain`. It fails on an OOM kill, never because a target is missed.
 func TestPlainBenchmark(t *testing.T) {
 	if *versusSizes == "" || *versusSeconds < 1 || *versusRounds < 1 {
 		t.Fatal("run this with make bench-plain; VERSUS_SECONDS and VERSUS_ROUNDS must be at least 1")
