@@ -83,9 +83,10 @@ func (m *Manager) isDonor() bool {
 // is stopped meanwhile: with parallel workers it deadlocks with the clone when DDL arrives, until the clone session is
 // killed. That session is killed however the call returns, and the loop restarts the applier.
 func (m *Manager) LendClone(ctx context.Context, req *wire.LendCloneRequest, ready func(settings map[string]string) error) error {
-	recipient, work := req.GetRecipient(), room.Clone
+	recipient := req.GetRecipient()
+	work := room.Request{Work: room.Clone, RecipientLimit: req.GetMemoryLimitBytes(), Backup: recipient == naming.IdentityBackup}
 	if req.GetLogical() {
-		work = room.Dump
+		work.Work = room.Dump
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()

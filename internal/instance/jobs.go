@@ -195,7 +195,7 @@ func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, err
 func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
-	lease, err := m.peers.LeaseDonor(ctx, order.GetDonor())
+	lease, err := m.peers.LeaseDonor(ctx, order.GetDonor(), m.cfg.Paths.Cgroup.MemoryLimit())
 	if err != nil {
 		return err
 	}

@@ -33,7 +33,9 @@ func isDispensable(v View, i Instance) bool {
 
 // unreliableOthers returns the instances that the cluster cannot count on while the named one is updated.
 func (v View) unreliableOthers(name string) []Instance {
-	return v.matching(func(o Instance) bool { return o.Name != name && (!isHealthy(o) || isLoopingReplica(v, o)) })
+	return v.matching(func(o Instance) bool {
+		return o.Name != name && !o.AwaitsMemory && (!isHealthy(o) || isLoopingReplica(v, o))
+	})
 }
 
 // isDown reports whether the cluster loses nothing if an instance is restarted.
@@ -93,9 +95,14 @@ func (v View) isRecreatingOther(name string) bool {
 	})
 }
 
-// withoutAwaitingMemory omits the instances that wait for the update, which therefore must not wait for them.
+// withoutAwaitingMemory omits the instances that wait for the update, which therefore must not wait for them. They get
+// it last, and are not verified, because each may wait behind another.
 func (v View) withoutAwaitingMemory() View {
-	v.Instances = v.matching(func(i Instance) bool { return !i.AwaitsMemory || i.InSync })
+	p := v.Update.Progress
+	isLast := p.isProven() && !slices.ContainsFunc(v.Instances, func(i Instance) bool {
+		return !i.AwaitsMemory && i.Pod.Exists && !i.Pod.Terminating && (p.needsUpdate(i) || i.Name == p.Instance)
+	})
+	v.Instances = v.matching(func(i Instance) bool { return !i.AwaitsMemory || isLast && p.needsUpdate(i) })
 	return v
 }
 

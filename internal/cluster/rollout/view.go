@@ -56,7 +56,7 @@ type Instance struct {
 	// MySQLRunning, Cloning and Donating are true if a recent report says that mysqld is running, that the instance is
 	// being cloned, or that a clone or a backup reads from it.
 	MySQLRunning, Cloning, Donating bool
-	// AwaitsMemory is true if it has no data because its donor lacks memory, which the update raises.
+	// AwaitsMemory is true if it has no data because it or its donor lacks memory for a clone, which the update raises.
 	AwaitsMemory bool
 	// Advancing is true if a recent report shows that its recovery, catch-up or buffer pool resize makes progress.
 	Advancing bool

@@ -18,18 +18,22 @@ import (
 // reports whether that applies. Otherwise the update and the clone would wait for each other.
 func markAwaitingMemory(s *scope, view *rollout.View) bool {
 	p := s.progress()
-	from, _ := revision.Stored(s.cluster, p.LastGood)
-	to, _ := revision.Stored(s.cluster, p.Goal())
+	memory := func(name string) int64 {
+		stored, _ := revision.Stored(s.cluster, name)
+		return resize.Memory(stored.Spec.Resources)
+	}
 	isRefused := func(i rollout.Instance) bool {
 		return i.Reachable && strings.Contains(s.observations[i.Name].Snapshot.GetWhy(), naming.AdviceDonorMemory)
 	}
-	if resize.Memory(to.Spec.Resources) <= resize.Memory(from.Spec.Resources) || !slices.ContainsFunc(view.Instances, isRefused) {
+	getsMore := func(i rollout.Instance) bool { return i.Pod.Exists && memory(p.RevisionOf(i.Pod)) < memory(p.Goal()) }
+	if !slices.ContainsFunc(view.Instances, isRefused) ||
+		memory(p.LastGood) >= memory(p.Goal()) && !slices.ContainsFunc(view.Instances, getsMore) {
 		return false
 	}
 	for n, i := range view.Instances {
 		// Further empty instances wait in line behind the refused one.
 		isEmpty := i.Reachable && s.observations[i.Name].Snapshot.GetState() == wire.State_STATE_EMPTY
-		view.Instances[n].AwaitsMemory = isRefused(i) || isEmpty
+		view.Instances[n].AwaitsMemory = !i.InSync && (isRefused(i) || isEmpty)
 	}
 	cloning := []planner.Reason{planner.ReasonProvisioning, planner.ReasonRepairingReplica, planner.ReasonReseeding}
 	view.Update.Healthy = s.found.planned && slices.Contains(cloning, s.found.decision.Reason)

@@ -19,7 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// smallDonors refuse a clone while their pods have less than 8Gi.
+// smallDonors refuse a clone while their pods, or that of the recipient, have less than 8Gi.
 type smallDonors struct {
 	Instances
 
@@ -29,7 +29,8 @@ type smallDonors struct {
 
 func (d *smallDonors) Send(ctx context.Context, key client.Key, order any) error {
 	if clone, is := order.(*wire.CloneOrder); is {
-		if resize.Memory(resize.Requested(d.e.pod(clone.GetDonor()))) < 8<<30 { //nolint:contextcheck // it has that of the test
+		memory := func(name string) int64 { return resize.Memory(resize.Requested(d.e.pod(name))) } //nolint:contextcheck // it has that of the test
+		if min(memory(clone.GetDonor()), memory(key.Instance)) < 8<<30 {
 			d.refused.Store(key.Instance, true)
 			return nil
 		}

@@ -157,14 +157,11 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 
 	w.instances["db-2"].start()
 	w.awaitEmpty("db-2")
-	w.instances["db-1"].resize(w.proposedLimit(w.scaleOut("db-2").GetWhy()))
+	for _, lacking := range []string{"db-1", "db-2"} {
+		w.instances[lacking].resize(w.proposedLimit(w.scaleOut("db-2").GetWhy()))
+	}
 	w.expectScaleOut("db-2")
 	w.admin("db-2").expect("SELECT COUNT(*) FROM app.t0", "1")
-
-	// This server has loaded no table yet, and runs an applier.
-	if refused := k.tryBackup("db-2", plan.Logical); refused.Error != "" {
-		w.proposedLimit(refused.Error)
-	}
 }
 
 func TestLimitsAbortALeaseWhenMemoryRunsOut(t *testing.T) {

@@ -214,19 +214,19 @@ type DonorLease struct {
 	Release  func()            // ends the lease
 }
 
-// MemoryError is the refusal of a donor whose memory limit is too low.
+// MemoryError is the refusal of a donor because its memory limit, or that of the recipient, is too low.
 type MemoryError string
 
 func (e MemoryError) Error() string { return string(e) }
 
 // LeaseDonor asks a donor to prepare for a clone and waits until it is ready.
-func (c *Client) LeaseDonor(ctx context.Context, donor string) (DonorLease, error) {
+func (c *Client) LeaseDonor(ctx context.Context, donor string, memoryLimit int64) (DonorLease, error) {
 	conn, err := c.Conn(donor)
 	if err != nil {
 		return DonorLease{}, err
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, &wire.LendCloneRequest{Recipient: c.Self})
+	stream, err := wire.NewInstanceClient(conn).LendClone(ctx, &wire.LendCloneRequest{Recipient: c.Self, MemoryLimitBytes: memoryLimit})
 	var reply *wire.LendCloneReply
 	if err == nil {
 		reply, err = stream.Recv()

@@ -16,6 +16,8 @@ const (
 
 	// notable is the memory that a clone, a dump or the dictionary may take without a check.
 	notable = 32 * miB
+	// limitStep is what a proposed limit is a multiple of.
+	limitStep = 256 * miB
 	// poolPercent includes the buffer pool's page descriptors and hash tables.
 	poolPercent = 105
 	// yieldAfter leaves package pressure the time to interrupt clients, if they are the cause of a shortage.
@@ -87,12 +89,44 @@ func (s ShortageError) Error() string { return s.message }
 // shortage proposes a limit with a surplus, because a larger instance has more workers and larger caches.
 func (m memory) shortage(work Work, tables, need int64) ShortageError {
 	lacking := m.lacking(need)
+	limit := roundUp((m.limit+lacking)/4*5, limitStep)
+	if work == Clone {
+		limit = max(limit, recipientLimit(need))
+	}
 	return ShortageError{
 		Lasting: lacking > m.sessions,
 		message: fmt.Sprintf("%s of %d tables needs about %d MiB of memory on the donor, whose limit of %d MiB leaves %d MiB; "+
-			naming.AdviceDonorMemory+"%dMi", work, tables, need/miB, m.limit/miB, max(need-lacking, 0)/miB,
-			roundUp((m.limit+lacking)/4*5, 256*miB)/miB),
+			naming.AdviceDonorMemory+"%dMi", work, tables, need/miB, m.limit/miB, max(need-lacking, 0)/miB, limit/miB),
 	}
+}
+
+// roomAtStart returns what a limit leaves for the definitions, which mysqld holds when it first starts on a clone. The
+// server's own structures grow with the limit. An eighth of the definitions is for their pages and tablespaces.
+func roomAtStart(limit int64) int64 {
+	const server = 280 * miB
+	return max(limit-server-limit/16-margin(limit), 0) / 9 * 8
+}
+
+func recipientLimit(need int64) int64 {
+	limit := limitStep
+	for roomAtStart(limit) < need {
+		limit += limitStep
+	}
+	return limit
+}
+
+// checkRecipient returns a ShortageError if the recipient could not start on a clone.
+func (r Request) checkRecipient(tables, need int64) error {
+	if r.Work != Clone || r.RecipientLimit <= 0 || need <= roomAtStart(r.RecipientLimit) {
+		return nil
+	}
+	advice := naming.AdviceDonorMemory
+	if r.Backup {
+		advice = "raise the memory limit in spec.backup.resources to "
+	}
+	return ShortageError{Lasting: true, message: fmt.Sprintf("a clone of %d tables needs about %d MiB of memory on the recipient, "+
+		"whose limit of %d MiB leaves %d MiB; %s%dMi",
+		tables, need/miB, r.RecipientLimit/miB, roomAtStart(r.RecipientLimit)/miB, advice, recipientLimit(need)/miB)}
 }
 
 func roundUp(n, unit int64) int64 { return (n + unit - 1) / unit * unit }

@@ -153,3 +153,22 @@ func TestCloneIsPastItsPeakOnceItHasReleasedTheDefinitions(t *testing.T) {
 		}
 	}
 }
+
+func TestRecipientMustHoldTheDefinitionsToo(t *testing.T) {
+	for _, c := range []struct {
+		Request
+		need int64
+		want string
+	}{
+		{Request{Work: Clone, RecipientLimit: giB}, 340, ""},
+		{Request{Work: Clone, RecipientLimit: 512 * miB}, 100, ""},
+		{Request{Work: Clone}, 1100, ""},
+		{Request{Work: Dump, RecipientLimit: giB}, 1100, ""},
+		{Request{Work: Clone, RecipientLimit: giB}, 1100, "limit of the cluster to 1792Mi"},
+		{Request{Work: Clone, RecipientLimit: giB, Backup: true}, 1100, "spec.backup.resources to 1792Mi"},
+	} {
+		if err := c.checkRecipient(1, c.need*miB); (err == nil) != (c.want == "") || err != nil && !strings.HasSuffix(err.Error(), c.want) {
+			t.Errorf("%+v: got %v", c, err)
+		}
+	}
+}

@@ -11,6 +11,14 @@ const (
 	Dump  Work = "a logical backup"
 )
 
+// Request describes the lease of a donor.
+type Request struct {
+	Work Work
+	// RecipientLimit is the memory limit of the container that starts on the clone, or 0. Backup is true if that is a Job.
+	RecipientLimit int64
+	Backup         bool
+}
+
 const (
 	// dictionaryPercent is the resident memory of loaded tables, relative to InnoDB's heaps. Locks and the Performance
 	// Schema hold the rest.
@@ -39,8 +47,8 @@ func (s schema) need(work Work, loaded int64) int64 {
 	return max(s.dictionary()-loaded, 0)
 }
 
-// definitions returns the peak of a server's first clone, which holds the definitions of all tables at once. It has a
-// surplus of a tenth, because a clone cannot be stopped in that phase.
+// definitions returns the size of the definitions of all tables. A donor holds them at once during its first clone, and
+// a recipient during its first start. It has a surplus of a tenth, because neither can be stopped then.
 func (s schema) definitions() int64 {
 	return (8*miB + s.tables*9*kiB + s.columns*1750 + s.labels*110 + s.text + s.indexes*kiB + s.keyParts*256 + s.linked*1500 +
 		s.fullText*112*kiB + s.partitions*2*kiB + s.partitionIndexes*640) / 10 * 11

@@ -20,23 +20,23 @@ const (
 // Hold makes room for work and then calls run. It returns a ShortageError if the work cannot fit. If memory runs out
 // nevertheless, it cancels the context of run, and returns one too. Calls must not overlap. A nil Keeper only calls
 // run.
-func (k *Keeper) Hold(ctx context.Context, db Querier, work Work, run func(context.Context) error) error {
+func (k *Keeper) Hold(ctx context.Context, db Querier, r Request, run func(context.Context) error) error {
 	if k == nil || k.cgroup.MemoryLimit() == 0 {
 		return run(ctx)
 	}
 	defer k.reserve(0)
-	need, err := k.makeRoom(ctx, db, work)
+	need, err := k.makeRoom(ctx, db, r)
 	if err != nil {
 		return err
 	}
-	if work == Clone && need > 0 {
+	if r.Work == Clone && need > 0 {
 		k.update(func() { k.crowding.clone = need })
 	}
 	ctx, cancel := context.WithCancelCause(ctx)
 	watched := make(chan struct{})
 	go func() {
 		defer close(watched)
-		cancel(k.watch(ctx, work, need))
+		cancel(k.watch(ctx, r.Work, need))
 	}()
 	err = run(ctx)
 	cancel(nil)
@@ -51,31 +51,44 @@ func (k *Keeper) reserve(pool int64) { k.update(func() { k.reserved = pool }) }
 
 // makeRoom returns the memory that the work needs. That must be free beforehand: MySQL ignores KILL while a clone reads
 // the definitions, and keeps much of what a dump has loaded.
-func (k *Keeper) makeRoom(ctx context.Context, db Querier, work Work) (need int64, _ error) {
-	m, err := readMemory(ctx, db, k.cgroup)
-	if err != nil || work == Clone && m.cloned {
-		return 0, err
-	}
+func (k *Keeper) makeRoom(ctx context.Context, db Querier, r Request) (need int64, _ error) {
 	s, err := readSchema(ctx, db)
-	if need = s.need(work, m.dictionary); err != nil || need < notable {
+	if err != nil {
 		return 0, err
 	}
+	m, err := readMemory(ctx, db, k.cgroup)
+	if need = s.need(r.Work, m.dictionary); err != nil || need < notable {
+		return 0, err
+	}
+	forRecipient := r.checkRecipient(s.tables, need)
+	if r.Work == Clone && m.cloned {
+		return 0, forRecipient
+	}
+	// The donor's refusal proposes a limit that is enough for both. The pool is left alone if only the recipient lacks it.
+	if _, possible := m.plan(need); forRecipient != nil && possible {
+		return 0, forRecipient
+	}
+	return need, k.shrinkPool(ctx, db, r.Work, s.tables, need)
+}
+
+func (k *Keeper) shrinkPool(ctx context.Context, db Querier, work Work, tables, need int64) error {
 	for deadline := time.Now().Add(resizeTimeout); time.Now().Before(deadline); backoff.Sleep(ctx, watchInterval) {
-		if m, err = readMemory(ctx, db, k.cgroup); err != nil {
-			return 0, err
+		m, err := readMemory(ctx, db, k.cgroup)
+		if err != nil {
+			return err
 		}
 		if m.resizing {
 			continue
 		}
 		pool, possible := m.plan(need)
 		if !possible {
-			return 0, m.shortage(work, s.tables, need)
+			return m.shortage(work, tables, need)
 		}
 		if k.reserve(pool); pool == m.pool {
-			return need, nil
+			return nil
 		}
 	}
-	return 0, fmt.Errorf("%s needs about %d MiB of memory on the donor, whose buffer pool has not shrunk within %s; "+
+	return fmt.Errorf("%s needs about %d MiB of memory on the donor, whose buffer pool has not shrunk within %s; "+
 		"end long transactions, or raise the memory limit", work, need/miB, resizeTimeout)
 }
 

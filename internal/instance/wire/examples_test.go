@@ -118,6 +118,7 @@ func examples() map[string]proto.Message {
 		"stopping":   &wire.AskReply{Instance: "db-1", StopRequested: true},
 		"syncing":    &wire.AskReply{Instance: "db-1", WritingRelayLog: true},
 		"lend":       &wire.LendCloneRequest{Recipient: "db-2"},
+		"lend-small": &wire.LendCloneRequest{Recipient: "db-2", MemoryLimitBytes: 1 << 30},
 		"lend-dump":  &wire.LendCloneRequest{Recipient: "backup", Logical: true},
 		"set-reads":  &wire.SetReadsRequest{Selected: true},
 		"watch":      &wire.WatchRequest{Standby: true},

@@ -2589,9 +2589,11 @@ type LendCloneRequest struct {
 	state     protoimpl.MessageState `protogen:"open.v1"`
 	Recipient string                 `protobuf:"bytes,1,opt,name=recipient,proto3" json:"recipient,omitempty"`
 	// logical is true for a logical backup, which needs other memory than a clone. Releases before 0.6.0 do not send it.
-	Logical       bool `protobuf:"varint,2,opt,name=logical,proto3" json:"logical,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Logical bool `protobuf:"varint,2,opt,name=logical,proto3" json:"logical,omitempty"`
+	// memory_limit_bytes is that of the container which starts mysqld on the clone, or 0.
+	MemoryLimitBytes int64 `protobuf:"varint,3,opt,name=memory_limit_bytes,json=memoryLimitBytes,proto3" json:"memory_limit_bytes,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *LendCloneRequest) Reset() {
@@ -2636,6 +2638,13 @@ func (x *LendCloneRequest) GetLogical() bool {
 		return x.Logical
 	}
 	return false
+}
+
+func (x *LendCloneRequest) GetMemoryLimitBytes() int64 {
+	if x != nil {
+		return x.MemoryLimitBytes
+	}
+	return 0
 }
 
 type LendCloneReply struct {
@@ -3012,10 +3021,11 @@ const file_wire_proto_rawDesc = "" +
 	"\x11writing_relay_log\x18\t \x01(\bR\x0fwritingRelayLog\x123\n" +
 	"\bcatch_up\x18\n" +
 	" \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x120\n" +
-	"\x14temporary_room_bytes\x18\x0f \x01(\x03R\x12temporaryRoomBytes\"J\n" +
+	"\x14temporary_room_bytes\x18\x0f \x01(\x03R\x12temporaryRoomBytes\"x\n" +
 	"\x10LendCloneRequest\x12\x1c\n" +
 	"\trecipient\x18\x01 \x01(\tR\trecipient\x12\x18\n" +
-	"\alogical\x18\x02 \x01(\bR\alogical\"\xae\x01\n" +
+	"\alogical\x18\x02 \x01(\bR\alogical\x12,\n" +
+	"\x12memory_limit_bytes\x18\x03 \x01(\x03R\x10memoryLimitBytes\"\xae\x01\n" +
 	"\x0eLendCloneReply\x12\x14\n" +
 	"\x05ready\x18\x01 \x01(\bR\x05ready\x12I\n" +
 	"\bsettings\x18\x02 \x03(\v2-.keelson.wire.v1.LendCloneReply.SettingsEntryR\bsettings\x1a;\n" +

@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -115,7 +116,9 @@ type Lease struct {
 
 // Lease asks an instance to act as a clone donor and waits until it is ready. The lease ends with ctx at the latest.
 func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, error) {
-	return c.lease(ctx, instance, &wire.LendCloneRequest{Recipient: naming.IdentityBackup})
+	return c.lease(ctx, instance, &wire.LendCloneRequest{
+		Recipient: naming.IdentityBackup, MemoryLimitBytes: cgroup.Container.MemoryLimit(),
+	})
 }
 
 // LeaseForDump is Lease for a logical backup.
@@ -172,7 +175,7 @@ func leaseEnd(err error) error {
 	return errors.New(status.Convert(err).Message())
 }
 
-// MemoryError is the refusal of a lease by an instance whose memory limit is too low.
+// MemoryError is the refusal of a lease because the memory limit of the donor, or that of this pod, is too low.
 type MemoryError string
 
 func (e MemoryError) Error() string { return string(e) }
