@@ -64,6 +64,9 @@ func onReference(t *testing.T, suite plain.Suite, r *plain.Reference, name strin
 	if err != nil {
 		t.Fatalf("%s on the plain server: %v", name, err)
 	}
+	if outcome.TimedOut {
+		t.Logf("%s takes longer than %s on the plain server", name, timeout)
+	}
 	return outcome, !outcome.TimedOut
 }
 
