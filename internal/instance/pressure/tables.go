@@ -12,10 +12,9 @@ import (
 
 const (
 	// tableFactor is the resident memory of cached tables, relative to what MySQL attributes to them. InnoDB and the data
-	// dictionary hold the rest.
+	// dictionary hold more for each table, and glibc keeps the memory of evicted triggers in the arena of each session.
 	tableFactor = 2.5
-	// leastTables leaves one table for each instance of the cache.
-	leastTables = 16
+	leastTables = 8
 )
 
 // tables is the state of the table caches.
@@ -52,12 +51,12 @@ func (g *guard) readTables(ctx context.Context) (t tables, err error) {
 	err = g.db.QueryRowContext(ctx, `SELECT @@table_open_cache, @@table_definition_cache, `+status("Open_tables")+`, `+
 		instrument(`'memory/sql/TABLE', 'memory/sql/TABLE_SHARE::mem_root'`)+`, `+instrument(`'memory/sql/sp_head::main_mem_root'`)).
 		Scan(&t.sizes.Open, &t.sizes.Definitions, &t.open, &t.bytes, &programs)
-	if err == nil && programs > notableChange {
+	if err == nil && programs > notableChange/2 {
 		// The instrument also counts stored routines, which belong to sessions.
 		err = g.db.QueryRowContext(ctx, `SELECT ? * EXISTS (SELECT 1 FROM information_schema.triggers WHERE TRIGGER_SCHEMA <> 'sys')`,
 			programs).Scan(&programs)
 	}
-	t.bytes = int64(float64(t.bytes)*tableFactor) + programs
+	t.bytes = int64(float64(t.bytes+programs) * tableFactor)
 	return t, err
 }
 
