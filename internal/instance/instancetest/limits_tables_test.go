@@ -95,7 +95,7 @@ func (w *world) proposedLimit(refusal string) int64 {
 
 // scaleOut repeats the command to clone the primary, as the operator does, until it is accepted. It returns the result.
 func (w *world) scaleOut(name string) (result *wire.Snapshot) {
-	w.survives("cloning "+name, func(ctx context.Context) {
+	peakMiB := w.survives("cloning "+name, func(ctx context.Context) {
 		w.eventually("the command is accepted", func() bool {
 			_, err := w.pool.Clone(ctx, w.instances[name].key(), w.cloneOrder(w.ha.primary, ""))
 			return err == nil
@@ -107,6 +107,13 @@ func (w *world) scaleOut(name string) (result *wire.Snapshot) {
 			}
 		}
 	})
+	if result.GetState() != wire.State_STATE_RUNNING {
+		return result
+	}
+	// Beyond this, clients are interrupted, and a few more tables would get the donor killed.
+	if most := w.instances[w.ha.primary].setup.Paths.Cgroup.MemoryLimit() >> 20 / 16 * 15; peakMiB[w.ha.primary] > most {
+		w.t.Errorf("the donor used %d MiB, want at most %d", peakMiB[w.ha.primary], most)
+	}
 	return result
 }
 

@@ -81,7 +81,7 @@ func removeCgroup(t *testing.T, dir string) {
 
 // survives runs work, waits until the replicas have applied it, and logs each instance's peak memory. An OOM kill
 // cancels the context and fails the test.
-func (w *world) survives(what string, work func(context.Context)) {
+func (w *world) survives(what string, work func(context.Context)) (peakMiB map[string]int64) {
 	w.t.Helper()
 	ctx, cancel := context.WithTimeout(w.t.Context(), 15*time.Minute)
 	peaks, began := map[string]int64{}, time.Now()
@@ -109,4 +109,5 @@ func (w *world) survives(what string, work func(context.Context)) {
 		_, err := w.admin(name).db.ExecContext(ctx, "DO WAIT_FOR_EXECUTED_GTID_SET(?)", all)
 		w.must(err)
 	}
+	return peaks
 }
