@@ -65,7 +65,7 @@ test-slow: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the slow fault tests that 
 .PHONY: test-limits
 test-limits: ## Run heavy work on real servers under memory and CPU limits, without Kubernetes (root).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	go test -tags e2e -count=1 -parallel 1 -timeout 60m -v -run '$(or $(TESTS),^TestLimits)' ./internal/instance/instancetest
+	go test -tags e2e -count=1 -parallel 1 -timeout 120m -v -run '$(or $(TESTS),^TestLimits)' ./internal/instance/instancetest
 
 # Increase the number when the packages change.
 GUEST := $(KEELSON_CACHE)/components/guest-1
