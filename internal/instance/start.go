@@ -143,11 +143,11 @@ func (m *Manager) start(rec marker.Record) error {
 	// Drop the recovery state of an earlier process. The new one is set only after mysqld has started.
 	m.recovery = nil
 	var check *recovery
-	if elected && !rec.Clean {
-		check = &recovery{binlog: m.offline.binlog, substantial: m.offline.substantial}
-	}
 	if !rec.Clean {
 		pagecache.Settle(m.cfg.Paths.Datadir())
+		if elected {
+			check = &recovery{binlog: m.offline.binlog, substantial: m.offline.substantial}
+		}
 	}
 	next := rec
 	m.setStarted(true)
