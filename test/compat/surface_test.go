@@ -48,7 +48,14 @@ func surfaceOf(t *testing.T, tree fs.FS) []string {
 
 // lost returns the facts of a release that a surface lacks. The tests of cmd/manager check the manager's flags.
 func lost(r Record, surface []string) []string {
-	return slices.DeleteFunc(Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix))), isValidPrivilege)
+	return slices.DeleteFunc(Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix))), func(fact string) bool {
+		return isValidPrivilege(fact) || isBackupCategory(fact)
+	})
+}
+
+// isBackupCategory matches the category that 0.6.0 removes, because it hid the resource Backup of other operators.
+func isBackupCategory(fact string) bool {
+	return strings.HasPrefix(fact, "crd ") && strings.HasSuffix(fact, " name backup")
 }
 
 // isValidPrivilege checks a value of the former enum of privileges against the rules that replace it (ADR 0070).

@@ -58,6 +58,9 @@ func TestDefaultsAreNotOwned(t *testing.T) {
 		if o.name == "log_error_services" {
 			continue // the manager parses the log
 		}
+		if o.name == "innodb_flush_method" {
+			continue // it follows the budget, and both of its values are durable
+		}
 		if Owned(o.name) {
 			t.Errorf("%s is owned, so it belongs on the command line", o.name)
 		}
