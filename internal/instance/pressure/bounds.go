@@ -22,7 +22,7 @@ const (
 type bounds struct {
 	used int64
 	at   time.Time
-	// sorts is true if the memory that MySQL counts for connections is bounded by sortRoom.
+	// sorts is true if the memory that MySQL counts for connections is bounded by sortLimit.
 	sorts bool
 }
 
@@ -38,7 +38,7 @@ func (g *guard) adjustBounds(ctx context.Context, used, limit int64) error {
 	g.bounds = bounds{used, time.Now(), mycnf.LimitsRows(settings.Config)}
 	budget := mycnf.DivideMemory(limit, settings.Config)
 	if g.bounds.sorts {
-		err = g.boundSorts(ctx, sortRoom(used, limit), budget.RowChange)
+		err = g.boundSorts(ctx, limit, budget.RowChange)
 	}
 	if mycnf.BoundsTables(settings.Config) {
 		err = errors.Join(err, g.boundTables(ctx, budget))
@@ -46,15 +46,22 @@ func (g *guard) adjustBounds(ctx context.Context, used, limit int64) error {
 	return err
 }
 
-// sortRoom returns how much sort buffers and rows may grow until the next adjustment. The last third of the free
-// memory is for what their sessions allocate besides.
-func sortRoom(used, limit int64) int64 { return max(limit-margin(limit)-used, 0) / 3 * 2 }
+// sortLimit returns the limit for sort buffers and rows, which hold counted bytes now. A quarter of those may not be
+// resident yet. The last third of the free memory is for what their sessions allocate besides.
+func sortLimit(counted, used, limit int64) int64 {
+	return counted/4*3 + (limit-margin(limit)-used)/3*2
+}
 
 // boundSorts is needed because many sorts allocate faster than the manager can interrupt them.
-func (g *guard) boundSorts(ctx context.Context, room, rowChange int64) error {
-	//nolint:gosec // all parts are constants
-	statement := `SET GLOBAL global_connection_memory_limit = CAST(GREATEST(` + status("Global_connection_memory") + ` + ?, ?) AS UNSIGNED)`
-	if _, err := g.db.ExecContext(ctx, statement, room, 3*rowChange); err != nil {
+func (g *guard) boundSorts(ctx context.Context, limit, rowChange int64) error {
+	var counted int64
+	err := g.db.QueryRowContext(ctx, `SELECT `+status("Global_connection_memory")).Scan(&counted)
+	if err == nil {
+		// The usage is read last. Otherwise, what the sorts allocate in between would raise their limit.
+		bytes := max(sortLimit(counted, g.paths.Cgroup.MemoryInUse(), limit), 3*rowChange)
+		_, err = g.db.ExecContext(ctx, `SET GLOBAL global_connection_memory_limit = ?`, bytes)
+	}
+	if err != nil {
 		return fmt.Errorf("limit the memory of sorts: %w", err)
 	}
 	return nil

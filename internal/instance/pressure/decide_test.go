@@ -99,3 +99,15 @@ func TestResultOfAnAggregateIsBoundedByItsLongestValue(t *testing.T) {
 		}
 	}
 }
+
+// Each round, the sorts allocate up to their limit, and touch two thirds of that.
+func TestSortsCannotRaiseTheirOwnLimitBeyondTheFreeMemory(t *testing.T) {
+	const base, limit = 660 * miB, 1024 * miB
+	var counted int64
+	for range 50 {
+		counted = sortLimit(counted, base+counted/3*2, limit)
+	}
+	if free := limit - margin(limit) - base; counted > free || counted < free/2 {
+		t.Errorf("the sorts have %d of %d free MiB", counted/miB, free/miB)
+	}
+}
