@@ -397,3 +397,8 @@ func flag(value string) string {
 	}
 	return value
 }
+
+// StatusValue returns an SQL expression for the number in a global status variable. name must be a constant.
+func StatusValue(name string) string {
+	return `(SELECT CAST(VARIABLE_VALUE AS SIGNED) FROM performance_schema.global_status WHERE VARIABLE_NAME = '` + name + `')`
+}

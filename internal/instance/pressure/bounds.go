@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
@@ -49,13 +50,13 @@ func (g *guard) adjustBounds(ctx context.Context, used, limit int64) error {
 // sortLimit returns the limit for sort buffers and rows, which hold counted bytes now. A quarter of those may not be
 // resident yet. The last third of the free memory is for what their sessions allocate besides.
 func sortLimit(counted, used, limit int64) int64 {
-	return counted/4*3 + (limit-margin(limit)-used)/3*2
+	return counted/4*3 + (limit-mycnf.Margin(limit)-used)/3*2
 }
 
 // boundSorts is needed because many sorts allocate faster than the manager can interrupt them.
 func (g *guard) boundSorts(ctx context.Context, limit, rowChange int64) error {
 	var counted int64
-	err := g.db.QueryRowContext(ctx, `SELECT `+status("Global_connection_memory")).Scan(&counted)
+	err := g.db.QueryRowContext(ctx, `SELECT `+mysql.StatusValue("Global_connection_memory")).Scan(&counted)
 	if err == nil {
 		// The usage is read last. Otherwise, what the sorts allocate in between would raise their limit.
 		bytes := max(sortLimit(counted, g.paths.Cgroup.MemoryInUse(), limit), 3*rowChange)

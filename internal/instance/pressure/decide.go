@@ -76,16 +76,13 @@ func (s session) isCommitting() bool {
 	return strings.Contains(s.state, "handler commit") || strings.Contains(s.state, "semi-sync")
 }
 
-// margin is for the kernel, and for what one session allocates before it is interrupted.
-func margin(limit int64) int64 { return min(max(limit/16, 32*miB), 256*miB) }
-
 // excess returns how much memory must be freed.
 func excess(used, limit int64) int64 {
-	over := used - (limit - margin(limit))
+	over := used - (limit - mycnf.Margin(limit))
 	if limit == 0 || over <= 0 {
 		return 0
 	}
-	return over + margin(limit)/2
+	return over + mycnf.Margin(limit)/2
 }
 
 // resultGrowth returns what GROUP_CONCAT still allocates. Its buffer grows by half at a time, and the old one is kept

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 func TestVictimsAreTheLargestClients(t *testing.T) {
@@ -107,7 +108,7 @@ func TestSortsCannotRaiseTheirOwnLimitBeyondTheFreeMemory(t *testing.T) {
 	for range 50 {
 		counted = sortLimit(counted, base+counted/3*2, limit)
 	}
-	if free := limit - margin(limit) - base; counted > free || counted < free/2 {
+	if free := limit - mycnf.Margin(limit) - base; counted > free || counted < free/2 {
 		t.Errorf("the sorts have %d of %d free MiB", counted/miB, free/miB)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
@@ -42,13 +43,9 @@ func instrument(names string) string {
 		WHERE EVENT_NAME IN (` + names + `))`
 }
 
-func status(name string) string {
-	return `(SELECT CAST(VARIABLE_VALUE AS UNSIGNED) FROM performance_schema.global_status WHERE VARIABLE_NAME = '` + name + `')`
-}
-
 func (g *guard) readTables(ctx context.Context) (t tables, err error) {
 	var programs int64
-	err = g.db.QueryRowContext(ctx, `SELECT @@table_open_cache, @@table_definition_cache, `+status("Open_tables")+`, `+
+	err = g.db.QueryRowContext(ctx, `SELECT @@table_open_cache, @@table_definition_cache, `+mysql.StatusValue("Open_tables")+`, `+
 		instrument(`'memory/sql/TABLE', 'memory/sql/TABLE_SHARE::mem_root'`)+`, `+instrument(`'memory/sql/sp_head::main_mem_root'`)).
 		Scan(&t.sizes.Open, &t.sizes.Definitions, &t.open, &t.bytes, &programs)
 	if err == nil && programs > notableChange/2 {

@@ -63,7 +63,7 @@ func (in Input) budget() Budget {
 	b.Workers = in.allocated(keyWorkers, in.number("slave_parallel_workers", b.Workers))
 
 	// A large server needs a quarter of its memory for its many connections.
-	want := min((b.limit-b.fixed()-b.applier())/poolPercent*100, (b.limit-400*miB)/4*3)
+	want := min(PoolWithin(b.limit-b.fixed()-b.applier()), (b.limit-400*miB)/4*3)
 	b.chunk, b.instances = 128*miB, clamp(want/giB, 1, 8)
 	if want < giB {
 		b.chunk = 32 * miB
@@ -138,7 +138,7 @@ func (b Budget) applier() int64 {
 }
 
 // work returns the memory that a full buffer pool leaves for statements and the applier.
-func (b Budget) work() int64 { return b.limit - b.fixed() - b.Pool/100*poolPercent }
+func (b Budget) work() int64 { return b.limit - b.fixed() - Resident(b.Pool) }
 
 // reducedPool returns the size of the pool after an OOM kill. A large pool keeps half, because below 1 GiB the server
 // would use a single instance until its next restart.
@@ -174,3 +174,13 @@ func (b Budget) memoryOptions() []option {
 
 // Flags returns the budget as the command line of a temporary server.
 func (b Budget) Flags() []string { return formatFlags(b.memoryOptions()) }
+
+// Resident returns the memory that a buffer pool of that size takes when it is full.
+func Resident(pool int64) int64 { return pool / 100 * poolPercent }
+
+// PoolWithin is the inverse of Resident.
+func PoolWithin(memory int64) int64 { return memory / poolPercent * 100 }
+
+// Margin returns the part of a memory limit that must stay free, for the kernel and for what one session allocates
+// before it is interrupted.
+func Margin(limit int64) int64 { return clamp(limit/16, 32*miB, 256*miB) }
