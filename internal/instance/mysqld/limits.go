@@ -28,7 +28,7 @@ func ConfigInput(p layout.Paths, settings mycnf.Settings, v version.MySQL, decla
 	return mycnf.Input{
 		Settings: settings, Version: v, MemoryLimit: memory, VolumeSize: VolumeSize(p), TmpSize: tmpSize(p), CPUs: runtime.GOMAXPROCS(0),
 		Unenforced: enforced == 0, Headroom: max(0, enforced-memory), Shortage: layout.Exists(p.Shortage()),
-		TableCaches: caches, StatementLimit: ReadOversize(p).Ban.Bytes,
+		TableCaches: caches, StatementLimit: ReadOversize(p).Limit(),
 	}
 }
 

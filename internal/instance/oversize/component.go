@@ -3,6 +3,7 @@
 package oversize
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -22,14 +23,14 @@ import (
 const (
 	// checkInterval is how often a suspicion is repeated, and a ban checked for its end.
 	checkInterval = 5 * time.Second
-	// callTimeout bounds a call of a member, and statementTimeout the statements of one pass.
-	callTimeout, statementTimeout = time.Second, time.Minute
+	// statementTimeout bounds the statements of one pass.
+	statementTimeout = time.Minute
 )
 
 // New returns the component, and the function that takes the size of the statement that endangers the local mysqld, or
 // 0 when none does any more. db returns a pool of the manager's account, or nil.
 func New(paths layout.Paths, db func() *sql.DB) (component.Registration, func(bytes int64)) {
-	k := &keeper{paths: paths, db: db, local: make(chan int64, 1), reported: make(chan int64, 1)}
+	k := &keeper{paths: paths, db: db, local: make(chan int64, 1), reported: make(chan int64, 1), announced: make(chan int64, 1)}
 	return component.Registration{Name: "oversize", Component: k, Services: []server.Service{{
 		Desc: &wire.Oversize_ServiceDesc, Impl: k, Callers: map[string][]string{"Suspect": {naming.IdentityInstance}},
 	}}}, func(bytes int64) { replace(k.local, bytes) }
@@ -42,9 +43,12 @@ type keeper struct {
 	db    func() *sql.DB
 	// local and reported hold the latest size from this instance and from its primary.
 	local, reported chan int64
-	// own is the last size from local, while the suspicion lasts.
-	own    int64
-	stored mysqld.Oversize
+	// announced holds the latest size that the members have yet to be told.
+	announced chan int64
+	// own is the last size from local, while the mysqld process with ownStartID runs.
+	own        int64
+	ownStartID string
+	stored     mysqld.Oversize
 	// enforced is the ban that is in effect in the mysqld process with that startID.
 	enforced int64
 	startID  string
@@ -71,6 +75,11 @@ func (k *keeper) Suspect(_ context.Context, request *wire.SuspectRequest) (*wire
 func (k *keeper) Run(ctx context.Context, env component.Env) error {
 	tick := time.NewTicker(checkInterval)
 	defer tick.Stop()
+	var telling sync.WaitGroup
+	defer telling.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	telling.Go(func() { tellMembers(ctx, env, k.announced) })
 	k.stored = mysqld.ReadOversize(k.paths)
 	for record := k.stored; ; {
 		snapshot, changed := env.Latest()
@@ -85,10 +94,11 @@ func (k *keeper) Run(ctx context.Context, env component.Env) error {
 		case bytes := <-k.reported:
 			record = suspect(record, bytes, snapshot, time.Now())
 		case k.own = <-k.local:
-			record = k.announce(ctx, env, snapshot)
+			k.ownStartID = cmp.Or(snapshot.GetServer().GetStartId(), k.startID)
+			record = k.announce(snapshot)
 		case <-tick.C:
 			if k.own > 0 {
-				record = k.announce(ctx, env, snapshot)
+				record = k.announce(snapshot)
 			}
 		}
 	}
@@ -99,8 +109,8 @@ func (k *keeper) settle(ctx context.Context, env component.Env, record mysqld.Ov
 	if record != (mysqld.Oversize{}) {
 		record = advance(k.prolong(ctx, record), s, k.fits(), time.Now())
 	}
-	if record.Suspicion.Bytes == 0 {
-		k.own = 0
+	if id := s.GetServer().GetStartId(); s.GetState() != wire.State_STATE_RUNNING || id != "" && id != k.ownStartID {
+		k.own = 0 // the statement has ended with its mysqld, and is neither repeated nor withdrawn
 	}
 	if record != k.stored {
 		if err := record.Write(k.paths); err != nil {
@@ -108,15 +118,15 @@ func (k *keeper) settle(ctx context.Context, env component.Env, record mysqld.Ov
 		}
 		k.stored = record
 	}
-	if err := k.enforce(ctx, env, record.Ban.Bytes, s); err != nil {
+	if err := k.enforce(ctx, env, record.Limit(), s); err != nil {
 		env.Log.V(1).Info("Failed to change the limit of statements", "err", err.Error())
 	}
 	return nil
 }
 
 // announce passes this instance's own suspicion on, and returns the record with it.
-func (k *keeper) announce(ctx context.Context, env component.Env, s *wire.Snapshot) mysqld.Oversize {
-	go tellMembers(ctx, env, s, k.own)
+func (k *keeper) announce(s *wire.Snapshot) mysqld.Oversize {
+	replace(k.announced, k.own)
 	return suspect(k.stored, k.own, s, time.Now())
 }
 
@@ -125,24 +135,6 @@ func (k *keeper) fits() int64 {
 	settings, _ := k.paths.ReadSettings() // the defaults are a good guess
 	text, _ := mycnf.DocumentMemory(k.paths.Cgroup.MemoryLimit(), settings.Config)
 	return text
-}
-
-// tellMembers ignores errors: a member that cannot be reached, or that is of release 0.5.0, is only unprotected.
-func tellMembers(ctx context.Context, env component.Env, s *wire.Snapshot, bytes int64) {
-	ctx, cancel := context.WithTimeout(ctx, callTimeout)
-	defer cancel()
-	var calls sync.WaitGroup
-	defer calls.Wait()
-	for _, member := range s.GetMarker().GetMembers() { // only a primary has any
-		if member.GetName() == s.GetInstance() {
-			continue
-		}
-		calls.Go(func() {
-			if conn, err := env.Peer(member.GetName()); err == nil {
-				_, _ = wire.NewOversizeClient(conn).Suspect(ctx, &wire.SuspectRequest{StatementBytes: bytes})
-			}
-		})
-	}
 }
 
 // prolong extends a ban that has run out if a client still repeats the statement.
@@ -184,7 +176,7 @@ func (k *keeper) enforce(ctx context.Context, env component.Env, bytes int64, s 
 		env.Log.Info("Accepting large statements again")
 		return nil
 	}
-	env.Log.Info("Refusing large statements, because one got mysqld OOM-killed; raise the memory limit or send smaller values",
+	env.Log.Info("Refusing large statements, because one may have got mysqld OOM-killed; raise the memory limit or send smaller values",
 		"statementKiB", bytes>>10)
 	return nil
 }

@@ -3,7 +3,6 @@
 package oversize
 
 import (
-	"cmp"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
@@ -17,12 +16,16 @@ const (
 	banTime = time.Hour
 )
 
-// suspect returns the record after a report of a statement's size, or of 0 for none. A replica that is not connected
-// could not tell whether its primary is killed.
+// suspect returns the record after a report of a statement's size, or of 0 for none. Either shows that the server which
+// runs the statement is alive. A replica that is not connected could not tell whether its primary is killed.
 func suspect(r mysqld.Oversize, bytes int64, s *wire.Snapshot, now time.Time) mysqld.Oversize {
-	r.Suspicion = mysqld.Suspicion{}
-	if bytes > 0 && situation(s) != "" {
+	switch {
+	case bytes == 0:
+		r.Suspicion = mysqld.Suspicion{}
+	case situation(s) != "":
 		r.Suspicion = mysqld.Suspicion{Bytes: bytes, Situation: situation(s), Until: now.Add(suspicionTime)}
+	case r.Suspicion.Bytes > 0:
+		r.Suspicion.Until = now.Add(suspicionTime)
 	}
 	return r
 }
@@ -36,15 +39,20 @@ func situation(s *wire.Snapshot) string {
 	return s.GetServer().GetStartId() + " " + role.String() + " " + s.GetServer().GetSourceHost()
 }
 
-// advance turns a suspicion into a ban once the server that ran the statement is gone, and ends what has expired.
-// Statements of up to fits bytes are never refused, so a higher memory limit can end a ban.
+// advance marks a suspicion as lost once the server that ran the statement may be gone, and turns it into a ban unless
+// that server reports again in time. It also ends what has expired. Statements of up to fits bytes are never refused,
+// so a higher memory limit can end a ban.
 func advance(r mysqld.Oversize, s *wire.Snapshot, fits int64, now time.Time) mysqld.Oversize {
-	switch suspicion := r.Suspicion; {
-	case suspicion.Bytes > 0 && suspicion.Situation != situation(s):
-		// The size is that of the server's buffer, which is slightly larger than the statement.
-		bytes := suspicion.Bytes / 10 * 9
-		r = mysqld.Oversize{Ban: mysqld.Ban{Bytes: min(bytes, cmp.Or(r.Ban.Bytes, bytes)), Until: now.Add(banTime)}}
-	case now.After(suspicion.Until):
+	if r.Suspicion.Bytes > 0 && r.Suspicion.Situation != situation(s) {
+		r.Suspicion.Lost = true
+	}
+	if r.Suspicion.Lost && r.Suspicion.Limit() <= fits {
+		r.Suspicion = mysqld.Suspicion{}
+	}
+	if now.After(r.Suspicion.Until) {
+		if r.Suspicion.Lost {
+			r.Ban = mysqld.Ban{Bytes: r.Limit(), Until: r.Suspicion.Until.Add(banTime)}
+		}
 		r.Suspicion = mysqld.Suspicion{}
 	}
 	if now.After(r.Ban.Until) || r.Ban.Bytes <= fits {
