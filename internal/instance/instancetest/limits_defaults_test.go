@@ -147,6 +147,35 @@ func TestLimitsAdmitSortsThatFit(t *testing.T) {
 	})
 }
 
+// Each session has its own copy of a parsed procedure. MySQL counts those together with the triggers of open tables.
+func TestLimitsKeepTablesOpenBesideLargeProcedures(t *testing.T) {
+	const sessions, tables = 60, 50
+	atSizes(t, []int64{1024}, func(w *world, _ int64) {
+		statements := []string{"CREATE PROCEDURE long_one() BEGIN " + strings.Repeat("IF 1 THEN DO 1; END IF; ", 80) + "END"}
+		for i := range tables {
+			statements = append(statements, fmt.Sprintf("CREATE TABLE t%d (id INT PRIMARY KEY, c INT)", i))
+		}
+		w.commits("creating the objects", append(statements, "CREATE TRIGGER short BEFORE UPDATE ON t0 FOR EACH ROW SET NEW.c = 1")...)
+		pool := w.idleCrowd(sessions)
+		defer pool.leave()
+		size := w.instances["db-0"].variables("table_open_cache")
+		w.survives("calling the procedure", func(ctx context.Context) {
+			for i, conn := range pool.all {
+				for _, statement := range []string{fmt.Sprintf("UPDATE t%d SET c = 2", i%tables), "CALL long_one()"} {
+					_, err := conn.ExecContext(ctx, statement)
+					w.must(err)
+				}
+			}
+		})
+		// The second check of the caches shows that the first has ended.
+		const checks = `SELECT COALESCE(SUM(COUNT_STAR), 0) FROM performance_schema.events_statements_summary_by_digest
+			WHERE DIGEST_TEXT LIKE 'SELECT @@_table_open_cache_ , @@_table_definition_cache_ , (%'`
+		before := w.admin("db-0").query(checks)
+		w.eventually("the caches were checked twice", func() bool { return w.admin("db-0").query("SELECT ("+checks+") >= "+before+" + 2") == "1" })
+		w.admin("db-0").expect("SELECT @@table_open_cache", size)
+	})
+}
+
 // Each open table has its own copy of the parsed triggers, and the sessions use all instances of the table cache.
 func TestLimitsHoldTablesWithTriggers(t *testing.T) {
 	const sessions, tables = 16, 100

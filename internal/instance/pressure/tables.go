@@ -16,6 +16,15 @@ const (
 	// dictionary hold more for each table, and glibc keeps the memory of evicted triggers in the arena of each session.
 	tableFactor = 2.5
 	leastTables = 8
+	// roomToGrow is the allowed memory, relative to the used one, from which reduced caches grow again.
+	roomToGrow = 4.0 / 3
+
+	// mostForTriggers selects an upper bound for the parsed triggers of the open tables. MySQL counts them together with
+	// stored routines, which belong to sessions, and which smaller caches would not free. The densest triggers take 1,300
+	// times their text.
+	mostForTriggers = `SELECT CAST(COALESCE(SUM(copies * (32768 + 1300 * LENGTH(ACTION_STATEMENT))), 0) AS SIGNED)
+		FROM information_schema.triggers JOIN (SELECT OBJECT_SCHEMA, OBJECT_NAME, COUNT(*) copies
+			FROM performance_schema.table_handles GROUP BY 1, 2) o ON OBJECT_SCHEMA = EVENT_OBJECT_SCHEMA AND OBJECT_NAME = EVENT_OBJECT_TABLE`
 )
 
 // tables is the state of the table caches.
@@ -30,7 +39,7 @@ func (t tables) fit(most, allowed int64) mycnf.TableCaches {
 	switch {
 	case room < 1: // squared, because the tables that are evicted may be the small ones
 		size = min(size, int64(float64(t.open)*room*room))
-	case room > 4.0/3:
+	case room > roomToGrow:
 		size = max(size*5/4, int64(float64(t.open)*room))
 	}
 	size = min(max(size, leastTables), most)
@@ -43,15 +52,15 @@ func instrument(names string) string {
 		WHERE EVENT_NAME IN (` + names + `))`
 }
 
-func (g *guard) readTables(ctx context.Context) (t tables, err error) {
+func (g *guard) readTables(ctx context.Context, allowed int64) (t tables, err error) {
 	var programs int64
 	err = g.db.QueryRowContext(ctx, `SELECT @@table_open_cache, @@table_definition_cache, `+mysql.StatusValue("Open_tables")+`, `+
 		instrument(`'memory/sql/TABLE', 'memory/sql/TABLE_SHARE::mem_root'`)+`, `+instrument(`'memory/sql/sp_head::main_mem_root'`)).
 		Scan(&t.sizes.Open, &t.sizes.Definitions, &t.open, &t.bytes, &programs)
-	if err == nil && programs > notableChange/2 {
-		// The instrument also counts stored routines, which belong to sessions.
-		err = g.db.QueryRowContext(ctx, `SELECT ? * EXISTS (SELECT 1 FROM information_schema.triggers WHERE TRIGGER_SCHEMA <> 'sys')`,
-			programs).Scan(&programs)
+	if err == nil && float64(t.bytes+programs)*tableFactor*roomToGrow > float64(allowed) && programs > notableChange/2 {
+		var triggers int64
+		err = g.db.QueryRowContext(ctx, mostForTriggers).Scan(&triggers)
+		programs = min(programs, triggers)
 	}
 	t.bytes = int64(float64(t.bytes+programs) * tableFactor)
 	return t, err
@@ -59,11 +68,11 @@ func (g *guard) readTables(ctx context.Context) (t tables, err error) {
 
 // boundTables keeps the memory of the table caches within the budget. Interrupting a session would free none of it.
 func (g *guard) boundTables(ctx context.Context, budget mycnf.Budget) error {
-	t, err := g.readTables(ctx)
+	most, allowed := budget.TableLimits()
+	t, err := g.readTables(ctx, allowed)
 	if err != nil {
 		return fmt.Errorf("read the table caches: %w", err)
 	}
-	most, allowed := budget.TableLimits()
 	next := t.fit(most, allowed)
 	if next == t.sizes {
 		return nil
