@@ -87,19 +87,21 @@ func (g *guard) statementOf(ctx context.Context, s session) (id int64) {
 }
 
 // trimAccounts drops the statistics of clients that have disconnected once their table is full. The memory budget
-// bounds that table, and `kubectl mysql why` would otherwise miss the refused logins of new pods.
+// bounds those tables, and `kubectl mysql why` would otherwise miss the refused logins of new pods.
 func (g *guard) trimAccounts(ctx context.Context) error {
 	if time.Since(g.trimmed) < trimInterval {
 		return nil
 	}
 	g.trimmed = time.Now()
-	var full bool
-	err := g.db.QueryRowContext(ctx, `SELECT COUNT(*) = @@performance_schema_accounts_size FROM performance_schema.accounts`).Scan(&full)
-	if err == nil && full {
-		_, err = g.db.ExecContext(ctx, `TRUNCATE performance_schema.accounts`)
-	}
-	if err != nil {
-		return fmt.Errorf("trim the statistics of accounts: %w", err)
+	for _, table := range []string{"accounts", "users"} {
+		var full bool
+		err := g.db.QueryRowContext(ctx, `SELECT COUNT(*) = @@performance_schema_`+table+`_size FROM performance_schema.`+table).Scan(&full)
+		if err == nil && full {
+			_, err = g.db.ExecContext(ctx, `TRUNCATE performance_schema.`+table) //nolint:gosec // constants
+		}
+		if err != nil {
+			return fmt.Errorf("trim the statistics of %s: %w", table, err)
+		}
 	}
 	return nil
 }

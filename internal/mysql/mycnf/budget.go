@@ -27,7 +27,10 @@ const (
 	keyWorkers = "replica_parallel_workers"
 	keyQueue   = "replica_pending_jobs_size_max"
 
-	leastPool, leastWorkers = 64 * miB, 4
+	// Beside smallPool and idle connections, a statement of mysqldump would not fit into 512Mi.
+	leastPool, smallPool, leastWorkers = 32 * miB, 64 * miB, 4
+	// smallLimit is the largest limit at which the Performance Schema has its smallest tables.
+	smallLimit = 800 * miB
 	// plainConnections gives one account the 151 connections of MySQL's default. They fit from 1Gi on.
 	plainConnections = 151 + ReservedConnections
 )
@@ -85,7 +88,7 @@ func (in Input) fixedSizes() Budget {
 	// The server would grow these two tables with max_connections, by 90 MiB above 302.
 	digests, history := int64(10000), int64(10000)
 	switch {
-	case limit <= 800*miB:
+	case limit <= smallLimit:
 		digests, history = 1000, 100
 	case limit <= 1600*miB:
 		digests, history = 5000, 1000
@@ -140,13 +143,17 @@ func (b Budget) applier() int64 {
 // work returns the memory that a full buffer pool leaves for statements and the applier.
 func (b Budget) work() int64 { return b.limit - b.fixed() - Resident(b.Pool) }
 
+// cacheShare returns the memory that the table caches may keep between statements, and likewise the pool for temporary
+// tables. At the smallest limits, it yields to the parser, which cannot be interrupted.
+func (b Budget) cacheShare() int64 { return max(min(b.work()/3, b.work()-leastParser), b.limit/32) }
+
 // reducedPool returns the size of the pool after an OOM kill. A large pool keeps half, because below 1 GiB the server
 // would use a single instance until its next restart.
 func (b Budget) reducedPool() int64 {
 	if unit := b.chunk * b.instances; b.Pool >= 2*giB {
 		return roundDown(b.Pool/2+unit-1, unit)
 	}
-	return min(b.Pool, max(leastPool, b.chunk))
+	return min(b.Pool, max(smallPool, b.chunk))
 }
 
 // NeedsRestart reports whether the running server holds memory that a smaller buffer pool cannot make up for.
@@ -172,8 +179,11 @@ func (b Budget) memoryOptions() []option {
 	}
 }
 
-// Flags returns the budget as the command line of a temporary server.
-func (b Budget) Flags() []string { return formatFlags(b.memoryOptions()) }
+// Flags returns the budget as the command line of a temporary server, which has no idle connections.
+func (b Budget) Flags() []string {
+	b.Pool = max(b.Pool, smallPool)
+	return formatFlags(b.memoryOptions())
+}
 
 // Resident returns the memory that a buffer pool of that size takes when it is full.
 func Resident(pool int64) int64 { return pool / 100 * poolPercent }

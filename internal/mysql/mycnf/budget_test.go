@@ -26,7 +26,7 @@ func TestBudgetFitsTheLimitAndTheServersRounding(t *testing.T) {
 // docs/sizing.md has these sizes.
 func TestBudgetOfCommonLimits(t *testing.T) {
 	for limit, want := range map[int64][3]int64{
-		512: {64, 8, 1}, 1024: {192, 33, 5}, 2048: {672, 66, 10}, 4096: {1792, 132, 18}, 8192: {5120, 132, 26}, 16384: {11264, 256, 42},
+		512: {32, 8, 1}, 1024: {192, 33, 5}, 2048: {672, 66, 10}, 4096: {1792, 132, 18}, 8192: {5120, 132, 26}, 16384: {11264, 256, 42},
 	} {
 		b := DivideMemory(limit*miB, nil)
 		text, _ := DocumentMemory(limit*miB, nil)

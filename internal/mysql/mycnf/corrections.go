@@ -9,8 +9,12 @@ import (
 )
 
 // corrected returns the dynamic variables for which the instance manager of release 0.5 has a harmful default.
-func corrected() []string {
-	return []string{keyTempRAM, keyTempMapped, keyTempUseMapped, keyParser, keyConnections, keyDefinitions}
+func corrected(b Budget) []string {
+	names := []string{keyTempRAM, keyTempMapped, keyTempUseMapped, keyParser, keyConnections, keyDefinitions}
+	if b.Pool < smallPool { // the higher limit of the parser needs that memory
+		names = append(names, keyPool)
+	}
+	return names
 }
 
 // NeedsCorrections reports whether an instance manager of this release has harmful defaults.
@@ -23,7 +27,7 @@ func Corrected(in Input) Settings {
 	out.Config = map[string]string{}
 	maps.Copy(out.Config, in.Settings.Config)
 	for _, o := range defaults(in) {
-		if _, replaced := Value(in.Settings.Config, o.name); !replaced && slices.Contains(corrected(), o.name) {
+		if _, replaced := Value(in.Settings.Config, o.name); !replaced && slices.Contains(corrected(in.budget()), o.name) {
 			out.Config[o.name] = o.value
 		}
 	}

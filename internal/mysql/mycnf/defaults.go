@@ -45,6 +45,10 @@ func defaults(in Input) []option {
 		// With MySQL 9.7's default of ten million, the history of changed rows grows to hundreds of megabytes.
 		number("binlog_transaction_dependency_history_size", clamp(b.limit/giB*25000, 25000, 1000000)),
 	)
+	if b.limit <= smallLimit {
+		// MySQL allocates 21 MiB for the statistics of the first 128 users.
+		out = append(out, number("performance_schema_users_size", 32))
+	}
 	out = append(out, tableCaches(in, b)...)
 	out = append(out, temporaryTables(in, b)...)
 	out = append(out, refusals(in)...)

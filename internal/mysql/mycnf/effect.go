@@ -140,13 +140,6 @@ func AnsweringDefaults() map[string]string { return pairs(answering) }
 // to change to answer queries as the source did.
 func AnswerDifferences(source, configured map[string]string) []string {
 	defaults := pairs(answering)
-	canonical := func(value string) string {
-		value = strings.ToLower(value)
-		if number, isSwitch := map[string]string{"on": "1", "true": "1", "off": "0", "false": "0"}[value]; isSwitch {
-			return number
-		}
-		return value
-	}
 	var differences []string
 	for _, name := range slices.Sorted(maps.Keys(defaults)) {
 		own, set := configured[name]
@@ -158,4 +151,13 @@ func AnswerDifferences(source, configured map[string]string) []string {
 		}
 	}
 	return differences
+}
+
+// canonical returns a value in lower case, and a switch as 0 or 1.
+func canonical(value string) string {
+	value = strings.ToLower(value)
+	if number, isSwitch := map[string]string{"on": "1", "true": "1", "off": "0", "false": "0"}[value]; isSwitch {
+		return number
+	}
+	return value
 }

@@ -27,6 +27,7 @@ func harms() []harm {
 	return []harm{
 		{"performance_schema_digests_size", "", uses("performance_schema/events_statements_summary_by_digest%", 10*miB)},
 		{"performance_schema_events_statements_history_long_size", "", uses("performance_schema/events_statements_history_long%", 2*miB)},
+		{"performance_schema_users_size", "", uses("performance_schema/%by_user%", 10*miB)},
 		{"innodb_log_buffer_size", "", uses("innodb/log_buffer_memory", 9*miB)},
 		{"performance_schema_accounts_size performance_schema_hosts_size", "", keepsMemoryForEachAddress},
 		{"thread_cache_size", "", reusesThreads},

@@ -157,13 +157,7 @@ func page() string {
 	for _, limit := range []int64{512 * miB, giB, 4 * giB, 16 * giB, 64 * giB} {
 		columns = append(columns, defaults(Input{Version: v97(), MemoryLimit: limit, TmpSize: 100 * giB, CPUs: 64}))
 	}
-	for i, o := range columns[0] {
-		b.WriteString("| `" + o.name + "`")
-		for _, c := range columns {
-			b.WriteString(" | " + c[i].value)
-		}
-		b.WriteString(" |\n")
-	}
+	b.WriteString(rowsOf(columns))
 	b.WriteString("\nThe table is for MySQL 9.7, 64 CPUs and a `/tmp` of at least 8 GiB.\n")
 	b.WriteString(pageByVolume())
 	b.WriteString(pageOfReasons())
@@ -177,6 +171,23 @@ func page() string {
 	return b.String()
 }
 
+// rowsOf returns a row for each option of the first column.
+func rowsOf(columns [][]option) string {
+	var b strings.Builder
+	for _, o := range columns[0] {
+		b.WriteString("| `" + o.name + "`")
+		for _, c := range columns {
+			value := "MySQL's"
+			if i := slices.IndexFunc(c, func(other option) bool { return other.name == o.name }); i >= 0 {
+				value = c[i].value
+			}
+			b.WriteString(" | " + value)
+		}
+		b.WriteString(" |\n")
+	}
+	return b.String()
+}
+
 func pageByVolume() string {
 	var b strings.Builder
 	b.WriteString("\nThe size of the data volume at the start of mysqld sets these upper bounds:\n\n" +
@@ -185,13 +196,7 @@ func pageByVolume() string {
 	for _, volume := range []int64{512 * miB, giB, 10 * giB, 100 * giB} {
 		columns = append(columns, append(diskLimits(volume), size("innodb_redo_log_capacity", redoCapacity(64*giB, volume))))
 	}
-	for i, o := range columns[0] {
-		b.WriteString("| `" + o.name + "`")
-		for _, c := range columns {
-			b.WriteString(" | " + c[i].value)
-		}
-		b.WriteString(" |\n")
-	}
+	b.WriteString(rowsOf(columns))
 	b.WriteString("\nThese defaults depend on [the release that created the data](../configuration.md#defaults-of-clusters-from-release-020):\n\n" +
 		"| | 0.3.0 and later | 0.2.0 and earlier |\n|---|---|---|\n")
 	for _, d := range GenerationDefaults(Settings{}) {

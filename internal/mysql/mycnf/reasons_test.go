@@ -42,6 +42,11 @@ func reasons() []reason {
 			"Each client address would keep 350 KiB until the next restart, and pods change their addresses", harmTest,
 		},
 		{
+			"performance_schema_users_size",
+			"Up to 800Mi, statements need the 21 MiB that MySQL takes for the statistics of 128 users. " +
+				"Those of users beyond the 32nd are then missing from the metrics of statements", harmTest,
+		},
+		{
 			"innodb_read_io_threads",
 			"MySQL starts one for every two CPUs of the node. They follow the container's CPUs, as far as its memory allows", "TestSmallInstanceIsNotSizedForALargeNode",
 		},
@@ -104,7 +109,7 @@ func pageOfReasons() string {
 func TestEveryDefaultHasAReasonAndATest(t *testing.T) {
 	unexplained := map[string]bool{}
 	for _, v := range []version.MySQL{{Major: 8, Patch: 32}, v84(), v97()} {
-		for _, o := range defaults(Input{Version: v, MemoryLimit: giB, VolumeSize: giB}) {
+		for _, o := range defaults(Input{Version: v, MemoryLimit: 512 * miB, VolumeSize: giB}) {
 			unexplained[o.name] = true
 		}
 	}

@@ -31,7 +31,7 @@ func BoundsTables(config map[string]string) bool {
 // TableLimits returns the most tables that may be open, and the memory that they may take. An open table takes between
 // 20 KiB and, with triggers, several MiB.
 func (b Budget) TableLimits() (tables, bytes int64) {
-	return b.openTables, b.openTables*openTableMemory + max(b.work()/3, 0)
+	return b.openTables, b.openTables*openTableMemory + b.cacheShare()
 }
 
 func tableCaches(in Input, b Budget) []option {

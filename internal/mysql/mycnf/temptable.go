@@ -19,10 +19,6 @@ const (
 //
 // The part that the memory budget cannot hold is mapped from files in /tmp, which the kernel can write out.
 func temporaryTables(in Input, b Budget) []option {
-	_, sized := Value(in.Settings.Config, keyTempMapped)
-	if _, switched := Value(in.Settings.Config, keyTempUseMapped); sized || switched {
-		return nil // the user may have turned the files off
-	}
 	plain := clamp(b.limit/100*3, giB, 4*giB)
 	if in.Version.Series() == version.Series80 {
 		plain = max(plain, 2*giB)
@@ -30,10 +26,22 @@ func temporaryTables(in Input, b Budget) []option {
 	mapped := min(roundDown(in.TmpSize/mappedShare, miB), mostMapped)
 	// A third of the memory for statements is about one block for each connection. A mapped block would make the first
 	// temporary table of a session three times as slow.
-	ram := max(min(max(b.work()/3, b.limit/32), 4*giB), plain-mapped)
+	ram := max(min(b.cacheShare(), 4*giB), plain-mappedInEffect(in, mapped))
 	out := []option{size(keyTempRAM, roundDown(ram+miB-1, miB)), size(keyTempMapped, mapped)}
 	if in.Version.Series() == "8.4" {
 		out = append(out, option{keyTempUseMapped, "ON"}) // 8.0 has it on, and 9.7 lacks it
 	}
 	return out
+}
+
+// mappedInEffect returns the size of the mapped files after the user's settings, which can turn them off.
+func mappedInEffect(in Input, size int64) int64 {
+	if text, _ := Value(in.Settings.Config, keyTempUseMapped); canonical(text) == "0" {
+		return 0
+	}
+	text, _ := Value(in.Settings.Config, keyTempMapped)
+	if n, ok := ParseNumber(text); ok {
+		return n
+	}
+	return size
 }

@@ -38,10 +38,25 @@ func TestTemporaryTablesHaveAtLeastThePoolOfMySQL(t *testing.T) {
 }
 
 func TestTemporaryTablesKeepMySQLsPoolIfTheUserSetsTheFiles(t *testing.T) {
-	for _, config := range []map[string]string{{keyTempMapped: "0"}, {keyTempUseMapped: "OFF"}} {
-		in := Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB, Settings: Settings{Config: config}}
-		if ram, set := rendered(t, in)[keyTempRAM]; set {
-			t.Errorf("with %v, %s is %s", config, keyTempRAM, ram)
+	for _, c := range []struct{ name, value, ram, used string }{
+		{keyTempMapped, "0", "1G", "ON"},
+		{keyTempMapped, "256M", "768M", "ON"},
+		{keyTempMapped, "8G", rendered(t, Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB})[keyTempRAM], "ON"},
+		{keyTempUseMapped, "off", "1G", "off"},
+	} {
+		in := Input{Version: v84(), MemoryLimit: giB, TmpSize: 100 * giB, Settings: Settings{Config: map[string]string{c.name: c.value}}}
+		for _, got := range []map[string]string{rendered(t, in), Corrected(in).Config} {
+			if got[keyTempRAM] != c.ram || got[keyTempUseMapped] != c.used {
+				t.Errorf("with %s=%s, the pool is %q and the files are %q", c.name, c.value, got[keyTempRAM], got[keyTempUseMapped])
+			}
+		}
+	}
+}
+
+func TestCorrectionsShrinkOnlyTheSmallestPool(t *testing.T) {
+	for limit, want := range map[int64]string{512 * miB: "32M", 768 * miB: "", 4 * giB: ""} {
+		if got := Corrected(Input{Version: v84(), MemoryLimit: limit}).Config[keyPool]; got != want {
+			t.Errorf("at %d MiB, the pool is set to %q, want %q", limit/miB, got, want)
 		}
 	}
 }

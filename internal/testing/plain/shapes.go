@@ -46,13 +46,13 @@ type generator struct {
 	small bool
 }
 
-// fitting returns how many sessions may hold several MiB each. Below 1Gi, a quarter as much memory is left for
+// fitting scales down what takes much memory at one time. Below 1Gi, a quarter as much memory is left for
 // statements, and an instance is right to refuse what would kill it.
-func (g *generator) fitting(sessions int) int {
+func (g *generator) fitting(n int) int {
 	if g.small {
-		return sessions / 4
+		return n / 4
 	}
-	return sessions
+	return n
 }
 
 func (g *generator) addf(session int, format string, args ...any) {
@@ -91,12 +91,14 @@ func (g *generator) dumps() {
 	for n, kind := range []struct {
 		columns int
 		typ     string
+		bytes   int
 		value   func(int) string
 	}{
-		{41, "INT", func(int) string { return fmt.Sprint(g.IntN(10)) }},
-		{2 + g.IntN(20), "INT", func(int) string { return g.pick("NULL", "-1", "0", "-7") }},
-		{2 + g.IntN(40), "VARCHAR(10)", func(int) string { return g.pick("''", "'a'", `'\''`, "'😀'") }},
-		{2 + g.IntN(10), "JSON", func(int) string { return g.pick("'[]'", `'{\"a\": [1, 2.5, null]}'`, "NULL") }},
+		{41, "INT", statementBytes, func(int) string { return fmt.Sprint(g.IntN(10)) }},
+		// A negative number is two items, so a whole statement of them needs more than 512Mi has.
+		{2 + g.IntN(20), "INT", g.fitting(statementBytes), func(int) string { return g.pick("NULL", "-1", "0", "-7") }},
+		{2 + g.IntN(40), "VARCHAR(10)", statementBytes, func(int) string { return g.pick("''", "'a'", `'\''`, "'😀'") }},
+		{2 + g.IntN(10), "JSON", statementBytes, func(int) string { return g.pick("'[]'", `'{\"a\": [1, 2.5, null]}'`, "NULL") }},
 	} {
 		table := fmt.Sprint("dump", n)
 		g.addf(0, "CREATE TABLE %s (%s) ENGINE=InnoDB DEFAULT CHARSET=utf8mb4", table,
@@ -105,7 +107,7 @@ func (g *generator) dumps() {
 		g.addf(0, "ALTER TABLE %s DISABLE KEYS", table)
 		for range statements {
 			var rows strings.Builder
-			for rows.Len() < statementBytes-1024 {
+			for rows.Len() < kind.bytes-1024 {
 				rows.WriteString(",(" + list(kind.columns, ",", kind.value) + ")")
 			}
 			g.addf(0, "INSERT INTO %s VALUES %s", table, rows.String()[1:])
