@@ -24,6 +24,8 @@ type donorLease struct {
 	source    string
 	cancel    context.CancelFunc
 	ended     chan struct{}
+	// started is false while room is made. Without it, the loop would stop the applier for work that is then refused.
+	started bool
 	// spaceLow stays true once the relay logs have begun to fill the volume.
 	spaceLow bool
 	// detached is true while the stored order has no source, so that the relay logs do not grow.
@@ -76,7 +78,7 @@ func (l *donorLease) trackRole(order *wire.RoleOrder) {
 func (m *Manager) isDonor() bool {
 	m.inbox.mu.Lock()
 	defer m.inbox.mu.Unlock()
-	return m.inbox.lease != nil
+	return m.inbox.lease != nil && m.inbox.lease.started
 }
 
 // LendClone keeps this instance ready as a clone donor until ctx is canceled or its role needs it. A replica's applier
@@ -112,6 +114,9 @@ func (m *Manager) LendClone(ctx context.Context, req *wire.LendCloneRequest, rea
 }
 
 func donate(ctx context.Context, m *Manager, s *mysqld.Server, recipient string, ready func(settings map[string]string) error) error {
+	m.inbox.mu.Lock()
+	m.inbox.lease.started = true
+	m.inbox.mu.Unlock()
 	if err := m.stopApplier(ctx, s); err != nil {
 		return status.Error(codes.Unavailable, err.Error())
 	}

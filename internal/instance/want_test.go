@@ -45,3 +45,13 @@ func TestReadOrderPairsOrderWithItsPassword(t *testing.T) {
 		t.Errorf("in the next pass: account %s with the password %s", got.Account, got.Password)
 	}
 }
+
+func TestDonorKeepsApplyingWhileItMakesRoom(t *testing.T) {
+	for _, started := range []bool{false, true} {
+		m := &Manager{cfg: Config{Cluster: "db", Instance: "db-1"}}
+		m.inbox.lease = &donorLease{started: started}
+		if replica, primary := m.wantReplica(marker.Record{}), m.wantPrimary(marker.Record{}); replica.Donor != started || primary.Donor != started {
+			t.Errorf("with started = %t, the loop stops the applier: %t, and the feed: %t", started, replica.Donor, primary.Donor)
+		}
+	}
+}

@@ -134,7 +134,7 @@ func (p *pass) apply(want Replica) error {
 	case !p.st.Channel.Configured:
 		return nil
 	case want.Donor && p.st.Channel.Applier:
-		// A pass that was running when the donor lease was granted may have restarted the applier.
+		// A pass that was running when the donor began its work may have restarted the applier.
 		return p.do(p.DB.StopApplier)
 	case want.Donor:
 		return nil
