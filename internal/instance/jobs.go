@@ -12,7 +12,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/restore"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -104,7 +103,7 @@ func (m *Manager) discardServer() {
 func (m *Manager) finishJob(j *job) {
 	m.inbox.mu.Lock()
 	m.inbox.job, m.inbox.refused = nil, refusedClone{}
-	if errors.As(j.err, new(peers.MemoryError)) {
+	if errors.As(j.err, new(wire.MemoryError)) {
 		m.inbox.refused = refusedClone{donor: j.donor, why: j.err.Error(), until: time.Now().Add(refusedCloneCooldown)}
 	}
 	m.inbox.mu.Unlock()

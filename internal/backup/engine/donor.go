@@ -15,6 +15,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
@@ -128,7 +129,7 @@ func firstDonor(names []string, primary string, try func(name string, lastResort
 			fallthrough
 		default:
 			refusals = append(refusals, queue[i]+": "+err.Error())
-			lackMemory = lackMemory && errors.As(err, new(source.MemoryError))
+			lackMemory = lackMemory && errors.As(err, new(wire.MemoryError))
 		}
 	}
 	err := fmt.Errorf("no instance can serve the backup: %s", strings.Join(refusals, "; "))

@@ -12,8 +12,8 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/task"
-	"github.com/keelson-dev/mysql-operator/internal/task/source"
 )
 
 func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
@@ -55,7 +55,7 @@ func TestBackupUsesThePrimaryOnlyIfAReplicaLacksSpace(t *testing.T) {
 }
 
 func TestBackupIsNotRetriedIfEveryDonorLacksMemory(t *testing.T) {
-	refusals := map[string]error{"small": source.MemoryError("raise the limit"), "busy": status.Error(codes.Unavailable, "busy")}
+	refusals := map[string]error{"small": wire.MemoryError("raise the limit"), "busy": status.Error(codes.Unavailable, "busy")}
 	for donors, want := range map[string]bool{"small": true, "small busy": false, "busy small": false} {
 		_, err := firstDonor(strings.Fields(donors), "primary", func(name string, _ bool) (donor, error) { return donor{}, refusals[name] })
 		if task.IsPermanent(err) != want || !strings.Contains(fmt.Sprint(err), "small: raise the limit") {

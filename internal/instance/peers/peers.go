@@ -214,11 +214,6 @@ type DonorLease struct {
 	Release  func()            // ends the lease
 }
 
-// MemoryError is the refusal of a donor because its memory limit, or that of the recipient, is too low.
-type MemoryError string
-
-func (e MemoryError) Error() string { return string(e) }
-
 // LeaseDonor asks a donor to prepare for a clone and waits until it is ready.
 func (c *Client) LeaseDonor(ctx context.Context, donor string, memoryLimit int64) (DonorLease, error) {
 	conn, err := c.Conn(donor)
@@ -233,8 +228,8 @@ func (c *Client) LeaseDonor(ctx context.Context, donor string, memoryLimit int64
 	}
 	if err != nil {
 		cancel()
-		if status.Code(err) == wire.DonorLacksMemory {
-			return DonorLease{}, MemoryError(status.Convert(err).Message())
+		if refusal := wire.MemoryRefusal(err); refusal != nil {
+			return DonorLease{}, refusal
 		}
 		return DonorLease{}, fmt.Errorf("get a donor lease from %s: %w", donor, err)
 	}

@@ -149,8 +149,8 @@ func (c *Client) lease(ctx context.Context, instance task.Instance, request *wir
 	}
 	if err != nil {
 		end()
-		if status.Code(err) == wire.DonorLacksMemory {
-			return Lease{}, MemoryError(status.Convert(err).Message())
+		if refusal := wire.MemoryRefusal(err); refusal != nil {
+			return Lease{}, refusal
 		}
 		return Lease{}, fmt.Errorf("request a donor lease: %w", managerError(instance, err))
 	}
@@ -174,11 +174,6 @@ func leaseEnd(err error) error {
 	}
 	return errors.New(status.Convert(err).Message())
 }
-
-// MemoryError is the refusal of a lease because the memory limit of the donor, or that of this pod, is too low.
-type MemoryError string
-
-func (e MemoryError) Error() string { return string(e) }
 
 // LacksSpace reports whether an instance refused a lease because relay logs would fill its volume.
 func LacksSpace(err error) bool { return status.Code(err) == codes.ResourceExhausted }
