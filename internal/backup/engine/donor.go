@@ -70,9 +70,12 @@ type donor struct {
 	lease source.Lease
 }
 
-// withDonor leases a donor. The context of use ends if the donor takes the lease back.
-func (b clusterBackup) withDonor(ctx context.Context, use func(context.Context, donor) error) error {
-	lease := b.client.Lease
+// withDonor leases a donor. The context of use ends if the donor takes the lease back. recipientLimit is the memory
+// limit of the container that starts on a clone, or 0.
+func (b clusterBackup) withDonor(ctx context.Context, recipientLimit int64, use func(context.Context, donor) error) error {
+	lease := func(ctx context.Context, i task.Instance) (source.Lease, error) {
+		return b.client.Lease(ctx, i, recipientLimit)
+	}
 	if b.Task.Backup.Method == plan.Logical {
 		lease = b.client.LeaseForDump
 	}

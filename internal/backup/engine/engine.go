@@ -3,6 +3,7 @@
 package engine
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -16,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
@@ -26,7 +28,11 @@ type Runner struct {
 	Programs tempserver.Programs
 	Report   *task.Reporter
 	Log      logr.Logger
+	// Cgroup replaces cgroup.Container unless it is empty.
+	Cgroup cgroup.Dir
 }
+
+func (r Runner) container() cgroup.Dir { return cmp.Or(r.Cgroup, cgroup.Container) }
 
 // Run runs the task and records its outcome in the report.
 func (r Runner) Run(ctx context.Context) error {

@@ -53,7 +53,7 @@ func (b clusterBackup) logical(ctx context.Context, manifest *plan.Manifest) err
 	if err != nil {
 		return err
 	}
-	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
+	err = b.withDonor(ctx, 0, func(ctx context.Context, d donor) error {
 		return b.dumpDonor(ctx, d, manifest, login{
 			password: credentials.BackupPassword,
 			options: append(tcpOptions(d.Host, d.MySQLPort, naming.AccountBackup), "--ssl-mode=VERIFY_CA",

@@ -60,7 +60,7 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 	if err != nil {
 		return err
 	}
-	err = b.withDonor(ctx, func(ctx context.Context, d donor) error {
+	err = b.withDonor(ctx, b.container().MemoryLimit(), func(ctx context.Context, d donor) error {
 		if err := d.describe(ctx, manifest); err != nil {
 			return err
 		}

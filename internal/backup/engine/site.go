@@ -26,10 +26,11 @@ import (
 
 // This file has both ends of a clone between sites.
 
-// Lend leases the first of the donors that is available, until use returns or its context ends.
+// Lend leases the first of the donors that is available, until use returns or its context ends. The recipient
+// runs at the other site, so its memory limit is unknown.
 func (r Runner) Lend(ctx context.Context, client *source.Client, donors []string, use func(context.Context, link.Offer) error) error {
 	r.Task.Backup = &task.Backup{Donors: donors}
-	return clusterBackup{Runner: r, client: client}.withDonor(ctx, func(ctx context.Context, d donor) error {
+	return clusterBackup{Runner: r, client: client}.withDonor(ctx, 0, func(ctx context.Context, d donor) error {
 		offer := link.Offer{Instance: d.Name, Settings: d.lease.Settings, Manifest: plan.Manifest{
 			ID: "of site " + r.Task.Site.Self, Timeline: r.Task.Timeline.ID, Database: r.Task.Cluster.Database, Owner: r.Task.Cluster.Owner,
 		}}

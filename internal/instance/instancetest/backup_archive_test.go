@@ -211,12 +211,12 @@ func (f *archiveFixture) closedPrimaryIsArchived() {
 
 func (f *archiveFixture) leaseIsExclusive() {
 	donor := f.task.Cluster.Instances[1]
-	lease, err := f.client.Lease(f.t.Context(), donor)
+	lease, err := f.client.Lease(f.t.Context(), donor, 0)
 	f.must(err)
 	if len(lease.Settings) == 0 {
 		f.t.Error("the lease has no settings")
 	}
-	if _, err := f.client.Lease(f.t.Context(), donor); err == nil || task.IsPermanent(err) {
+	if _, err := f.client.Lease(f.t.Context(), donor, 0); err == nil || task.IsPermanent(err) {
 		f.t.Errorf("a second Lease() = %v, want an error that a retry can fix", err)
 	}
 	f.await(donor.Name, "it is a donor", (*wire.Snapshot).GetLending)

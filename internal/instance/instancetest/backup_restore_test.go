@@ -250,7 +250,7 @@ func TestBackupLeaseYieldsToAReplicaRebuild(t *testing.T) {
 	client, err := source.New(*c, w.ha.uid)
 	w.must(err)
 	t.Cleanup(func() { _ = client.Close() })
-	lease, err := client.Lease(t.Context(), c.Instances[0])
+	lease, err := client.Lease(t.Context(), c.Instances[0], 0)
 	w.must(err)
 	defer lease.Release()
 

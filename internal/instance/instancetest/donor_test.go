@@ -242,7 +242,7 @@ func TestDonorVolumeIsNotFilledByRelayLogs(t *testing.T) {
 	w.must(err)
 	t.Cleanup(func() { _ = backup.Close() })
 	leaveLittleSpace()
-	lease, err := backup.Lease(t.Context(), cluster.Instances[1])
+	lease, err := backup.Lease(t.Context(), cluster.Instances[1], 0)
 	w.must(err)
 	w.await(donor, "it is a donor", (*wire.Snapshot).GetLending)
 	w.eventually("the lease ends", func() bool { write(); return !w.snapshot(donor).GetLending() })
@@ -254,7 +254,7 @@ func TestDonorVolumeIsNotFilledByRelayLogs(t *testing.T) {
 	if s := w.snapshot(donor); !s.GetDonorSpaceLow() || s.GetMysqldExits() > 0 {
 		t.Errorf("want a running donor that is avoided for the next clone: %v", s)
 	}
-	if _, err := backup.Lease(t.Context(), cluster.Instances[1]); !source.LacksSpace(err) {
+	if _, err := backup.Lease(t.Context(), cluster.Instances[1], 0); !source.LacksSpace(err) {
 		t.Errorf("the next Lease() = %v, want a refusal for lack of space", err)
 	}
 }

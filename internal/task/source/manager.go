@@ -20,7 +20,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
-	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -115,10 +114,9 @@ type Lease struct {
 }
 
 // Lease asks an instance to act as a clone donor and waits until it is ready. The lease ends with ctx at the latest.
-func (c *Client) Lease(ctx context.Context, instance task.Instance) (Lease, error) {
-	return c.lease(ctx, instance, &wire.LendCloneRequest{
-		Recipient: naming.IdentityBackup, MemoryLimitBytes: cgroup.Container.MemoryLimit(),
-	})
+// memoryLimit is that of the container that starts on the clone, or 0 if it has none or is unknown.
+func (c *Client) Lease(ctx context.Context, instance task.Instance, memoryLimit int64) (Lease, error) {
+	return c.lease(ctx, instance, &wire.LendCloneRequest{Recipient: naming.IdentityBackup, MemoryLimitBytes: memoryLimit})
 }
 
 // LeaseForDump is Lease for a logical backup.
