@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 const (
@@ -18,8 +19,6 @@ const (
 	notable = 32 * miB
 	// limitStep is what a proposed limit is a multiple of.
 	limitStep = 256 * miB
-	// poolPercent includes the buffer pool's page descriptors and hash tables.
-	poolPercent = 105
 	// yieldAfter leaves package pressure the time to interrupt clients, if they are the cause of a shortage.
 	yieldAfter = 3 * time.Second
 	// regrowAfter keeps the peaks of clients from resizing the pool back and forth.
@@ -38,11 +37,6 @@ type memory struct {
 	cloned bool
 }
 
-// margin is what must stay free. Package pressure interrupts clients beyond it.
-func margin(limit int64) int64 { return min(max(limit/16, 32*miB), 256*miB) }
-
-func resident(pool int64) int64 { return pool / 100 * poolPercent }
-
 // leastPool is the smallest size to which the pool is reduced. InnoDB needs 1 GiB for several instances.
 func (m memory) leastPool() int64 {
 	least := 64 * miB
@@ -53,24 +47,24 @@ func (m memory) leastPool() int64 {
 }
 
 // besidesPool is too high if the pool has free pages that were once used, as after DROP TABLE.
-func (m memory) besidesPool() int64 { return m.used - resident(m.filled) }
+func (m memory) besidesPool() int64 { return m.used - mycnf.Resident(m.filled) }
 
 // poolBeside returns the largest pool that leaves room for need when it is full, or else the least one.
 func (m memory) poolBeside(need int64) int64 {
-	size := (m.limit - margin(m.limit) - m.besidesPool() - need) / poolPercent * 100
+	size := mycnf.PoolWithin(m.limit - mycnf.Margin(m.limit) - m.besidesPool() - need)
 	return max(size/m.unit*m.unit, m.leastPool())
 }
 
 // lacking returns how much memory is missing for need with the least pool. It is not positive if none is.
 func (m memory) lacking(need int64) int64 {
-	return m.besidesPool() + resident(m.leastPool()) + need - (m.limit - margin(m.limit))
+	return m.besidesPool() + mycnf.Resident(m.leastPool()) + need - (m.limit - mycnf.Margin(m.limit))
 }
 
 // plan returns the size of the pool beside which need fits. Work that may fit is refused only once the pool has its
 // least size, because the reading is exact then. Other work is refused at once, so that its retries leave the pool
 // alone.
 func (m memory) plan(need int64) (pool int64, possible bool) {
-	unfilled := resident(m.pool - m.filled)
+	unfilled := mycnf.Resident(m.pool - m.filled)
 	if m.pool == m.leastPool() {
 		unfilled = 0
 	}
@@ -104,7 +98,7 @@ func (m memory) shortage(work Work, tables, need int64) ShortageError {
 // server's own structures grow with the limit. An eighth of the definitions is for their pages and tablespaces.
 func roomAtStart(limit int64) int64 {
 	const server = 280 * miB
-	return max(limit-server-limit/16-margin(limit), 0) / 9 * 8
+	return max(limit-server-limit/16-mycnf.Margin(limit), 0) / 9 * 8
 }
 
 func recipientLimit(need int64) int64 {
@@ -142,12 +136,12 @@ type crowding struct {
 }
 
 // isTight reports whether the pool should yield. It does so early, because a resize takes seconds.
-func isTight(used, limit int64) bool { return used > limit-3*margin(limit) }
+func isTight(used, limit int64) bool { return used > limit-3*mycnf.Margin(limit) }
 
 // after returns the state after a reading.
 func (c crowding) after(m memory, now time.Time) crowding {
 	c.dictionary = m.dictionary
-	switch fits := m.poolBeside(2 * margin(m.limit)); {
+	switch fits := m.poolBeside(2 * mycnf.Margin(m.limit)); {
 	case c.dictionary+c.clone < notable:
 		c.fits = 0
 	case m.resizing:
@@ -175,11 +169,11 @@ type course struct {
 // observe reports whether the work must be aborted. That would free nothing unless the usage has grown.
 func (c *course) observe(used, limit int64, now time.Time) (abort bool) {
 	c.peak = max(c.peak, used)
-	if used <= limit-margin(limit) || used < c.start+notable/2 {
+	if used <= limit-mycnf.Margin(limit) || used < c.start+notable/2 {
 		c.calm = now
 		return false
 	}
-	return used > limit-margin(limit)/4 || now.Sub(c.calm) >= yieldAfter
+	return used > limit-mycnf.Margin(limit)/4 || now.Sub(c.calm) >= yieldAfter
 }
 
 // isPastPeak reports whether a clone has released the definitions of the tables, after which it needs little memory.

@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 )
 
 // application returns tables of 22 columns with a foreign key.
@@ -53,7 +55,7 @@ func TestDumpEstimateOmitsLoadedAndEvictedTables(t *testing.T) {
 
 // at1Gi returns a server with 400 MiB besides its pool.
 func at1Gi(pool, filled int64) memory {
-	return memory{used: 400*miB + resident(filled*miB), limit: giB, pool: pool * miB, filled: filled * miB, unit: 32 * miB, instances: 1}
+	return memory{used: 400*miB + mycnf.Resident(filled*miB), limit: giB, pool: pool * miB, filled: filled * miB, unit: 32 * miB, instances: 1}
 }
 
 func TestPlanTakesOnlyWhatIsMissingFromThePool(t *testing.T) {
@@ -111,7 +113,7 @@ func TestPoolYieldsToTheDictionaryAndNotToClients(t *testing.T) {
 		{besides: 800, dictionary: 0, pool: 192},
 	} {
 		m := at1Gi(192, 192)
-		m.used, m.dictionary, now = step.besides*miB+resident(m.filled), step.dictionary*miB, now.Add(step.after)
+		m.used, m.dictionary, now = step.besides*miB+mycnf.Resident(m.filled), step.dictionary*miB, now.Add(step.after)
 		if c = c.after(m, now); c.pool(normal) != step.pool*miB {
 			t.Errorf("step %d: the pool has %d MiB, want %d", i, c.pool(normal)/miB, step.pool)
 		}

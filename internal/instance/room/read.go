@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"fmt"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
@@ -18,17 +19,14 @@ type Querier interface {
 // selectOne begins a statement that a user's max_join_size does not refuse.
 const selectOne = `SELECT /*+ SET_VAR(sql_big_selects = 1) */ `
 
-func status(name string) string {
-	return `(SELECT CAST(VARIABLE_VALUE AS SIGNED) FROM performance_schema.global_status WHERE VARIABLE_NAME = '` + name + `')`
-}
-
 func readMemory(ctx context.Context, db Querier, container cgroup.Dir) (m memory, _ error) {
 	const resizeFailed = 7
 	var allocated, free, resize, heaps int64
 	err := db.QueryRowContext(ctx, selectOne+`@@innodb_buffer_pool_size, @@innodb_buffer_pool_instances,
 		@@innodb_buffer_pool_chunk_size * @@innodb_buffer_pool_instances,
-		@@innodb_page_size * `+status("Innodb_buffer_pool_pages_total")+`, @@innodb_page_size * `+status("Innodb_buffer_pool_pages_free")+`,
-		`+status("Innodb_buffer_pool_resize_status_code")+`,
+		@@innodb_page_size * `+mysql.StatusValue("Innodb_buffer_pool_pages_total")+`,
+		@@innodb_page_size * `+mysql.StatusValue("Innodb_buffer_pool_pages_free")+`,
+		`+mysql.StatusValue("Innodb_buffer_pool_resize_status_code")+`,
 		(SELECT COALESCE(SUM(CAST(TOTAL_MEMORY AS SIGNED)), 0) FROM performance_schema.threads WHERE NAME = 'thread/sql/one_connection'),
 		(SELECT COALESCE(SUM(CURRENT_NUMBER_OF_BYTES_USED), 0) FROM performance_schema.memory_summary_global_by_event_name
 			WHERE EVENT_NAME = 'memory/innodb/memory'),
