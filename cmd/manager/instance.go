@@ -97,7 +97,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		spill.New(paths, guarding.DB),
 		querylog.New(paths),
 		restore.NewService(),
-		keeper.Registration(),
+		instance.RoomComponent(keeper),
 		sampling, inspecting,
 		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),

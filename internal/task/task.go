@@ -182,6 +182,8 @@ type Restore struct {
 	Staged bool `json:"staged,omitempty"`
 	// Port is where the verified data is offered.
 	Port int `json:"port,omitempty"`
+	// InstanceMemoryLimit is the memory limit in bytes of the instance that clones the data, or 0.
+	InstanceMemoryLimit int64 `json:"instanceMemoryLimit,omitempty"`
 	// OwnerPasswordFile holds the password that the application's account gets.
 	OwnerPasswordFile string `json:"ownerPasswordFile,omitempty"`
 }

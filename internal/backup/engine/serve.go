@@ -12,6 +12,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
+	"github.com/keelson-dev/mysql-operator/internal/instance/room"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
@@ -74,6 +75,8 @@ func (w *restoration) offer(ctx context.Context, server *tempserver.Server, resu
 			return err
 		}
 		lost = nil
+	} else if err := w.makeRoom(ctx, server.DB); err != nil {
+		return err
 	}
 	w.Report.Update(func(s *task.Status) { s.Restore = result })
 	w.begin(task.StageServing, 0)
@@ -86,6 +89,20 @@ func (w *restoration) offer(ctx context.Context, server *tempserver.Server, resu
 		}
 		return server.ExitError()
 	}
+}
+
+// makeRoom refuses data that the first instance could not clone. Without it, that instance would be OOM-killed at each
+// start, after the cluster's data was replaced.
+func (w *restoration) makeRoom(ctx context.Context, db *sql.DB) error {
+	err := room.PrepareRestore(ctx, db, w.container(), w.Task.Restore.InstanceMemoryLimit)
+	if err == nil {
+		return nil
+	}
+	err = fmt.Errorf("the first instance cannot clone the restored data: %w", err)
+	if shortage, is := errors.AsType[room.ShortageError](err); is && shortage.Lasting {
+		return task.Permanent(err)
+	}
+	return err
 }
 
 // endImport removes the account and the record of an import that was unfinished at the restored point.

@@ -14,9 +14,11 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site/link"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
 // wideWorld returns a cluster whose tables fit into a clone at 1Gi, but not at 256Mi.
@@ -63,5 +65,29 @@ func TestLimitsOfASiteAgentDoNotRefuseAClone(t *testing.T) {
 	})
 	if err != nil || donor != "db-0" {
 		t.Errorf("Lend() offers %q with the error %v, want db-0", donor, err)
+	}
+}
+
+func TestLimitsRefuseARestoreBeforeItIsOffered(t *testing.T) {
+	w := wideWorld(t)
+	k := w.volumeTasks()
+	k.expectBackup("db-0", plan.Physical)
+	restore := k.drill(task.Restore{
+		InstanceMemoryLimit: 256 << 20, Port: mysqld.FreePort(t), OwnerPasswordFile: w.file(w.secrets[naming.KeyAppPassword]),
+	})
+	restore.Kind = task.KindRestore
+	refused := w.startJob(restore).result()
+	if refused.Stage == task.StageServing || !refused.Permanent {
+		t.Fatalf("got %+v, want a permanent failure before the data is offered", refused)
+	}
+
+	enough := w.proposedLimit(refused.Error)
+	first := w.instances["db-0"]
+	first.end()
+	first.resize(enough)
+	k.restoreInPlace(task.Restore{InstanceMemoryLimit: enough << 20})
+	w.admin("db-0").expect("SELECT COUNT(*) FROM app.t19", "0")
+	if kills := first.setup.Paths.Cgroup.MemoryKills(); kills > 0 {
+		t.Errorf("the instance was OOM-killed %d times with the proposed limit", kills)
 	}
 }

@@ -135,7 +135,7 @@ func runManager(file string) error {
 	if s.PodUID != "" {
 		shared := &component.SharedPool{}
 		cfg.Room = room.New(s.Paths.Cgroup, guarding.DB)
-		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB), cfg.Room.Registration(),
+		cfg.Components = append(cfg.Components, initialsql.New(s.Paths.Socket(), shared.DB), instance.RoomComponent(cfg.Room),
 			shared.From(online.New(online.Config{Paths: s.Paths, PodUID: s.PodUID, MemoryLimit: cfg.MemoryLimit, FlushTo: 1 << 20, Room: cfg.Room})))
 		if err := online.Restore(s.Paths, s.PodUID); err != nil {
 			return err

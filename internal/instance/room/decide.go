@@ -23,6 +23,8 @@ const (
 	yieldAfter = 3 * time.Second
 	// regrowAfter keeps the peaks of clients from resizing the pool back and forth.
 	regrowAfter = 10 * time.Minute
+
+	adviceJobMemory = "raise the memory limit in spec.backup.resources to "
 )
 
 // memory is a reading of the container and its mysqld, in bytes.
@@ -81,16 +83,19 @@ type ShortageError struct {
 func (s ShortageError) Error() string { return s.message }
 
 // shortage proposes a limit with a surplus, because a larger instance has more workers and larger caches.
-func (m memory) shortage(work Work, tables, need int64) ShortageError {
+func (m memory) shortage(r Request, tables, need int64) ShortageError {
 	lacking := m.lacking(need)
 	limit := roundUp((m.limit+lacking)/4*5, limitStep)
-	if work == Clone {
+	where, advice := "the donor", naming.AdviceDonorMemory
+	if r.restore {
+		where, advice = "the restore Job", adviceJobMemory
+	} else if r.Work == Clone {
 		limit = max(limit, recipientLimit(need))
 	}
 	return ShortageError{
 		Lasting: lacking > m.sessions,
-		message: fmt.Sprintf("%s of %d tables needs about %d MiB of memory on the donor, whose limit of %d MiB leaves %d MiB; "+
-			naming.AdviceDonorMemory+"%dMi", work, tables, need/miB, m.limit/miB, max(need-lacking, 0)/miB, limit/miB),
+		message: fmt.Sprintf("%s of %d tables needs about %d MiB of memory on %s, whose limit of %d MiB leaves %d MiB; %s%dMi",
+			r.Work, tables, need/miB, where, m.limit/miB, max(need-lacking, 0)/miB, advice, limit/miB),
 	}
 }
 
@@ -116,7 +121,7 @@ func (r Request) checkRecipient(tables, need int64) error {
 	}
 	advice := naming.AdviceDonorMemory
 	if r.Backup {
-		advice = "raise the memory limit in spec.backup.resources to "
+		advice = adviceJobMemory
 	}
 	return ShortageError{Lasting: true, message: fmt.Sprintf("a clone of %d tables needs about %d MiB of memory on the recipient, "+
 		"whose limit of %d MiB leaves %d MiB; %s%dMi",

@@ -84,13 +84,13 @@ func TestPlanTakesOnlyWhatIsMissingFromThePool(t *testing.T) {
 func TestShortageNamesTheMemoryAndLastsUnlessSessionsCauseIt(t *testing.T) {
 	m := at1Gi(192, 192)
 	m.sessions = 100 * miB
-	got := m.shortage(Clone, 20000, 1100*miB)
+	got := m.shortage(Request{Work: Clone}, 20000, 1100*miB)
 	for _, want := range []string{"a clone of 20000 tables needs about 1100 MiB", "limit of 1024 MiB leaves 492 MiB", "to 2048Mi"} {
 		if !strings.Contains(got.Error(), want) || !got.Lasting {
 			t.Errorf("got %+v, want a lasting one with %q", got, want)
 		}
 	}
-	if got := m.shortage(Clone, 10000, 550*miB); got.Lasting {
+	if got := m.shortage(Request{Work: Clone}, 10000, 550*miB); got.Lasting {
 		t.Errorf("work that fits without the sessions gets %+v", got)
 	}
 }

@@ -17,6 +17,8 @@ type Request struct {
 	// RecipientLimit is the memory limit of the container that starts on the clone, or 0. Backup is true if that is a Job.
 	RecipientLimit int64
 	Backup         bool
+	// restore is true if the donor is a restore Job.
+	restore bool
 }
 
 const (

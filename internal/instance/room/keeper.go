@@ -10,7 +10,6 @@ import (
 
 	"github.com/go-logr/logr"
 
-	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
@@ -36,11 +35,6 @@ type Keeper struct {
 // New returns the Keeper of a container. db returns a pool for short queries, or nil.
 func New(container cgroup.Dir, db func() *sql.DB) *Keeper {
 	return &Keeper{cgroup: container, db: db, changed: make(chan struct{}, 1)}
-}
-
-// Registration returns the component that watches InnoDB's dictionary.
-func (k *Keeper) Registration() component.Registration {
-	return component.Registration{Name: "room", Component: k}
 }
 
 // PoolSize returns the most that a buffer pool may have now whose settings ask for normal.
@@ -70,13 +64,12 @@ func (k *Keeper) update(change func()) {
 	}
 }
 
-// Run implements component.Component.
-func (k *Keeper) Run(ctx context.Context, env component.Env) error {
+// Run watches InnoDB's dictionary until ctx is canceled. server returns the start ID of the running mysqld, or "".
+func (k *Keeper) Run(ctx context.Context, log logr.Logger, server func() string) {
 	var startID string
 	var limit int64
 	for backoff.Sleep(ctx, checkInterval) {
-		snapshot, _ := env.Latest()
-		id, current, yielding := snapshot.GetServer().GetStartId(), k.cgroup.MemoryLimit(), false
+		id, current, yielding := server(), k.cgroup.MemoryLimit(), false
 		k.update(func() {
 			if id != "" && id != startID {
 				k.crowding, startID = crowding{}, id
@@ -87,10 +80,9 @@ func (k *Keeper) Run(ctx context.Context, env component.Env) error {
 			yielding = k.crowding.fits > 0 || k.reserved > 0
 		})
 		if id != "" && limit > 0 && (yielding || isTight(k.cgroup.MemoryInUse(), limit)) {
-			k.check(ctx, env.Log)
+			k.check(ctx, log)
 		}
 	}
-	return nil
 }
 
 func (k *Keeper) check(ctx context.Context, log logr.Logger) {

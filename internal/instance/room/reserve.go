@@ -4,11 +4,13 @@ package room
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"fmt"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
+	"github.com/keelson-dev/mysql-operator/internal/support/cgroup"
 )
 
 const (
@@ -68,12 +70,49 @@ func (k *Keeper) makeRoom(ctx context.Context, db Querier, r Request) (need int6
 	if _, possible := m.plan(need); forRecipient != nil && possible {
 		return 0, forRecipient
 	}
-	return need, k.shrinkPool(ctx, db, r.Work, s.tables, need)
+	d := donor{db: db, container: k.cgroup, resize: func(pool int64) error {
+		k.reserve(pool)
+		return nil
+	}}
+	return need, d.shrinkPool(ctx, r, s.tables, need)
 }
 
-func (k *Keeper) shrinkPool(ctx context.Context, db Querier, work Work, tables, need int64) error {
+// PrepareRestore makes room on the server of a restore Job for its clone by an instance, whose memory limit may be 0.
+// It returns a ShortageError for each of the two whose limit is too low.
+func PrepareRestore(ctx context.Context, db *sql.DB, job cgroup.Dir, instanceLimit int64) error {
+	if instanceLimit == 0 && job.MemoryLimit() == 0 {
+		return nil
+	}
+	s, err := readSchema(ctx, db)
+	need := s.definitions()
+	if err != nil || need < notable {
+		return err
+	}
+	r := Request{Work: Clone, RecipientLimit: instanceLimit, restore: true}
+	forRecipient := r.checkRecipient(s.tables, need)
+	if job.MemoryLimit() == 0 {
+		return forRecipient
+	}
+	d := donor{db: db, container: job, resize: func(pool int64) error {
+		if _, err := db.ExecContext(ctx, fmt.Sprintf("SET GLOBAL innodb_buffer_pool_size = %d", pool)); err != nil {
+			return fmt.Errorf("shrink the buffer pool: %w", err)
+		}
+		return nil
+	}}
+	return errors.Join(forRecipient, d.shrinkPool(ctx, r, s.tables, need))
+}
+
+// donor is the mysqld of an instance or of a restore Job.
+type donor struct {
+	db        Querier
+	container cgroup.Dir
+	// resize requests a size of the buffer pool, and does not wait for it.
+	resize func(pool int64) error
+}
+
+func (d donor) shrinkPool(ctx context.Context, r Request, tables, need int64) error {
 	for deadline := time.Now().Add(resizeTimeout); time.Now().Before(deadline); backoff.Sleep(ctx, watchInterval) {
-		m, err := readMemory(ctx, db, k.cgroup)
+		m, err := readMemory(ctx, d.db, d.container)
 		if err != nil {
 			return err
 		}
@@ -82,14 +121,14 @@ func (k *Keeper) shrinkPool(ctx context.Context, db Querier, work Work, tables, 
 		}
 		pool, possible := m.plan(need)
 		if !possible {
-			return m.shortage(work, tables, need)
+			return m.shortage(r, tables, need)
 		}
-		if k.reserve(pool); pool == m.pool {
-			return nil
+		if err := d.resize(pool); err != nil || pool == m.pool {
+			return err
 		}
 	}
 	return fmt.Errorf("%s needs about %d MiB of memory on the donor, whose buffer pool has not shrunk within %s; "+
-		"end long transactions, or raise the memory limit", work, need/miB, resizeTimeout)
+		"end long transactions, or raise the memory limit", r.Work, need/miB, resizeTimeout)
 }
 
 // watch returns a ShortageError if the work must be aborted, or nil when ctx ends.

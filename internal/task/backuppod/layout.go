@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
@@ -195,6 +196,8 @@ func (l *layout) addCluster(c *mysqlv1.MySQLCluster) {
 	if l.task.Kind == task.KindRestore || l.task.Kind == task.KindImportCopy {
 		restore := ptr.Deref(l.task.Restore, task.Restore{})
 		restore.Port = naming.PortMySQL
+		// A restore interrupts an update, and recreates the pods with the last good revision.
+		restore.InstanceMemoryLimit = revision.Effective(c).Spec.Resources.Limits.Memory().Value()
 		restore.OwnerPasswordFile = l.mountKey(naming.VolumeApp, naming.SecretApp(c.Name), naming.KeyAppPassword)
 		l.task.Restore = &restore
 	}

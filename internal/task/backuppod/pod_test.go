@@ -16,6 +16,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
@@ -161,6 +162,20 @@ func TestRestoreJobOffersTheDataWithTheOwnerPassword(t *testing.T) {
 	}
 	if p.Task.Restore.Port != 0 {
 		t.Error("the builder changed its input")
+	}
+}
+
+func TestRestoreJobGetsTheMemoryLimitOfTheRestoredPods(t *testing.T) {
+	p := newPod(t, task.KindRestore)
+	p.Cluster.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("1Gi")}
+	good := revision.Of(p.Cluster)
+	updating := &mysqlv1.RolloutStatus{LastGoodRevision: good.Name, Revisions: []mysqlv1.RevisionStatus{good.Status()}}
+	p.Cluster.Spec.Resources.Limits = corev1.ResourceList{corev1.ResourceMemory: resource.MustParse("2Gi")}
+	for want, rollout := range map[int64]*mysqlv1.RolloutStatus{1 << 30: updating, 2 << 30: nil} {
+		p.Cluster.Status.Rollout = rollout
+		if _, decoded := build(t, p); decoded.Restore.InstanceMemoryLimit != want {
+			t.Errorf("the limit is %d, want %d", decoded.Restore.InstanceMemoryLimit, want)
+		}
 	}
 }
 
