@@ -251,7 +251,7 @@ func (m *Manager) fillInbox(s *wire.Snapshot) {
 	defer m.inbox.mu.Unlock()
 	s.StopRequested, s.Lending = m.inbox.stop, m.inbox.lease != nil
 	s.BackupLease = s.GetLending() && yieldsDonor(m.cfg.Cluster, m.inbox.lease.recipient)
-	s.DonorSpaceLow = m.inbox.donorSpaceLow()
+	s.DonorSpaceLow, s.CloneLacksMemory = m.inbox.donorSpaceLow(), m.inbox.refused != refusedClone{}
 	j := m.inbox.job
 	if j == nil {
 		return

@@ -165,7 +165,11 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	w.instances["db-2"].start()
 	w.awaitEmpty("db-2")
 	for _, lacking := range []string{"db-1", "db-2"} {
-		w.instances[lacking].resize(w.proposedLimit(w.scaleOut("db-2").GetWhy()))
+		result := w.scaleOut("db-2")
+		if !result.GetCloneLacksMemory() {
+			t.Errorf("db-2 does not report that %s lacks memory", lacking)
+		}
+		w.instances[lacking].resize(w.proposedLimit(result.GetWhy()))
 	}
 	w.expectScaleOut("db-2")
 	w.admin("db-2").expect("SELECT COUNT(*) FROM app.t0", "1")

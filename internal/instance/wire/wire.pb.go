@@ -1039,9 +1039,12 @@ type Snapshot struct {
 	UpgradeFailed bool `protobuf:"varint,51,opt,name=upgrade_failed,json=upgradeFailed,proto3" json:"upgrade_failed,omitempty"`
 	// advancing is true if a starting mysqld or the scan of its logs has recently read or written data, or if a replica has
 	// come closer to its source, or a buffer pool to its new size. Releases before 0.5.0 do not send it.
-	Advancing     bool `protobuf:"varint,55,opt,name=advancing,proto3" json:"advancing,omitempty"`
-	unknownFields protoimpl.UnknownFields
-	sizeCache     protoimpl.SizeCache
+	Advancing bool `protobuf:"varint,55,opt,name=advancing,proto3" json:"advancing,omitempty"`
+	// clone_lacks_memory is true if the last clone of this instance was refused because of its own or its donor's memory
+	// limit. It stays true during a retry until the donor accepts. Releases before 0.6.0 do not send it.
+	CloneLacksMemory bool `protobuf:"varint,56,opt,name=clone_lacks_memory,json=cloneLacksMemory,proto3" json:"clone_lacks_memory,omitempty"`
+	unknownFields    protoimpl.UnknownFields
+	sizeCache        protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
@@ -1308,6 +1311,13 @@ func (x *Snapshot) GetUpgradeFailed() bool {
 func (x *Snapshot) GetAdvancing() bool {
 	if x != nil {
 		return x.Advancing
+	}
+	return false
+}
+
+func (x *Snapshot) GetCloneLacksMemory() bool {
+	if x != nil {
+		return x.CloneLacksMemory
 	}
 	return false
 }
@@ -2860,8 +2870,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xeb\n" +
-	"\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x99\v\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2898,7 +2907,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01\x12&\n" +
 	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
 	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailed\x12\x1c\n" +
-	"\tadvancing\x187 \x01(\bR\tadvancingB\t\n" +
+	"\tadvancing\x187 \x01(\bR\tadvancing\x12,\n" +
+	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemoryB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
 	"\aCatchUp\x12\"\n" +
