@@ -85,7 +85,7 @@ func checkUpdate(v View, step Step) error {
 		return fmt.Errorf("the data of %s would be deleted with its pod", i.Name)
 	case isDown(v, i):
 		return nil
-	case i.Name == v.Primary && len(v.Instances) > 1:
+	case canSwitchOver(v, i):
 		return errors.New("the primary role has not been moved")
 	}
 	if others := v.unreliableOthers(i.Name); len(others) > 0 {

@@ -170,9 +170,13 @@ func mayDiscardData(v View, p Progress, i Instance) bool {
 	return p.Phase == PhaseRollingBack && i.Name != v.Primary && isHealthy(v.instance(v.Primary))
 }
 
-// policyBlocker applies to the restart of an instance that works.
+// policyBlocker applies to the restart of an instance that works. While writes wait for a clone, waiting for the window
+// would prolong the outage, and no replica could be promoted.
 func policyBlocker(v View, p Progress, i Instance) (what Wait, message string) {
 	strategy := v.Update.Strategy
+	if v.instance(v.Primary).AwaitsClone {
+		strategy = Strategy{}
+	}
 	urgent := p.Requested || p.Phase == PhaseRollingBack
 	donors := v.matching(func(o Instance) bool { return o.Donating })
 	supervised := i.Name == v.Primary && strategy.Supervised

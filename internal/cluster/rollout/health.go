@@ -22,6 +22,9 @@ const (
 // instance's own report, so both are required.
 func isHealthy(i Instance) bool { return i.Pod.Ready && i.InSync && i.Reachable && i.ReportsReady }
 
+// isWorking reports whether an instance is as healthy as it can be. A primary that waits for a clone may not be Ready.
+func isWorking(i Instance) bool { return isHealthy(i) || i.AwaitsClone && i.MySQLRunning }
+
 // isLoopingReplica reports whether a replica is about to exit again, however healthy it looks at the moment.
 func isLoopingReplica(v View, i Instance) bool { return i.CrashLooping && i.Name != v.Primary }
 
@@ -34,7 +37,7 @@ func isDispensable(v View, i Instance) bool {
 // unreliableOthers returns the instances that the cluster cannot count on while the named one is updated.
 func (v View) unreliableOthers(name string) []Instance {
 	return v.matching(func(o Instance) bool {
-		return o.Name != name && !o.AwaitsMemory && (!isHealthy(o) || isLoopingReplica(v, o))
+		return o.Name != name && !o.AwaitsMemory && (!isWorking(o) || isLoopingReplica(v, o))
 	})
 }
 
@@ -85,7 +88,12 @@ func isOnline(v View, p Progress, i Instance) bool {
 
 // needsSwitchover reports whether the primary role must be moved before an instance is restarted.
 func needsSwitchover(v View, p Progress, i Instance) bool {
-	return i.Name == v.Primary && len(v.Instances) > 1 && !needsRepair(v, p, i)
+	return canSwitchOver(v, i) && !needsRepair(v, p, i)
+}
+
+// canSwitchOver reports whether an instance is the primary and another one could accept writes in its place.
+func canSwitchOver(v View, i Instance) bool {
+	return i.Name == v.Primary && len(v.Instances) > 1 && !i.AwaitsClone
 }
 
 // isRecreatingOther reports whether the StatefulSet controller is about to create the pod of another instance.

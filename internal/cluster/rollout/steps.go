@@ -74,7 +74,7 @@ func verify(v View, p Progress, i Instance) Progress {
 		return p.released()
 	case cause != "":
 		return p.failing(i.Name + ": " + cause)
-	case !isHealthy(i):
+	case !isWorking(i):
 		return awaitHealth(v, p, i)
 	case i.Name == v.Update.Checks.Replica.Instance:
 		return awaitCheck(v, p, v.Update.Checks.Replica)

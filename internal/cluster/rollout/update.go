@@ -115,7 +115,7 @@ func track(v View) Progress {
 	switch primary := v.instance(v.Primary); {
 	case p.Revision != v.Update.Desired:
 		p = retarget(v, p)
-	case p.LastGood == "" && primary.Pod.Ready:
+	case p.LastGood == "" && hasStarted(primary):
 		p = recordFirst(v, p, primary.Pod)
 	case v.Update.Superseding == p.Revision && p.Revision != p.LastGood:
 		p = commit(p)
@@ -127,6 +127,9 @@ func track(v View) Progress {
 	p.Adopted = adopted(v, p)
 	return p
 }
+
+// hasStarted reports whether the first primary has proven its revision. One that waits for a clone is not Ready.
+func hasStarted(primary Instance) bool { return primary.Pod.Ready || primary.AwaitsClone }
 
 // adopted returns the revision of the pods that have none, or "" if there are no such pods.
 func adopted(v View, p Progress) string {

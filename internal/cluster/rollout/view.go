@@ -58,6 +58,9 @@ type Instance struct {
 	MySQLRunning, Cloning, Donating bool
 	// AwaitsMemory is true if it has no data because it or its donor lacks memory for a clone, which the update raises.
 	AwaitsMemory bool
+	// AwaitsClone is true for a primary that can commit nothing until another instance has been cloned. It is set only
+	// while the update raises the memory.
+	AwaitsClone bool
 	// Advancing is true if a recent report shows that its recovery, catch-up or buffer pool resize makes progress.
 	Advancing bool
 	// PodAge is how long the operator has seen the current pod, or its absence.

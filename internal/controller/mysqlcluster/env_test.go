@@ -69,6 +69,8 @@ type env struct {
 	holds map[string]string
 	// expands makes volumes as large as their claims ask for, as a storage driver would.
 	expands bool
+	// resizes makes the kubelets resize containers in place.
+	resizes bool
 	// formerPrimary is the primary that is about to be replaced; see rememberPrimary.
 	formerPrimary string
 	// scheduled gives each instance a node of its own.
@@ -518,6 +520,9 @@ func (e *env) runPod(name string) bool {
 	before := pod.Status.DeepCopy()
 	at := slices.IndexFunc(pod.Spec.Containers, func(c corev1.Container) bool { return c.Name == naming.ContainerMySQL })
 	container := corev1.ContainerStatus{Name: naming.ContainerMySQL, Image: pod.Spec.Containers[at].Image}
+	if e.resizes {
+		container.Resources = &pod.Spec.Containers[at].Resources
+	}
 	state := corev1.ConditionFalse
 	if container.Image == e.unpullable || slices.ContainsFunc(pod.Spec.InitContainers, func(c corev1.Container) bool { return c.Image == e.unpullable }) {
 		container.State.Waiting = &corev1.ContainerStateWaiting{Reason: "ErrImagePull", Message: "not found"}

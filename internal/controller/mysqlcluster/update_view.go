@@ -43,11 +43,7 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	if clusterstate.FollowsOperator(s.cluster) {
 		view.Update.ManagerImage = r.Platform.OperatorImage
 	}
-	running := s.operations()
-	if markAwaitingMemory(s, &view) {
-		running = running.Without(operation.VolumeReplacement) // it ends only with the clone
-	}
-	convert.AddUpdateWaits(&view, running)
+	running := addUpdateWaits(s, &view, s.operations())
 	view.Update.Busy = cmp.Or(view.Update.Busy, readReplicasFirst(s))
 	if good, found := revision.Stored(s.cluster, p.LastGood); found && p.Revision == desired.Name && p.Revision != p.LastGood {
 		if view.Update.Checks.PreflightPending = convert.UpgradeWait(running); view.Update.Checks.PreflightPending == "" {

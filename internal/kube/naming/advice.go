@@ -7,6 +7,5 @@ package naming
 // their old manager after an operator upgrade and still send it.
 const AdviceSeriesBack = "set spec.image or spec.version back"
 
-// AdviceDonorMemory is part of the message of an instance whose donor has too little memory for a clone. The operator
-// searches for it to let an update raise the limit meanwhile. Do not change the text.
+// AdviceDonorMemory is part of the message of an instance whose donor has too little memory for a clone.
 const AdviceDonorMemory = "raise the memory limit of the cluster to "
