@@ -144,6 +144,31 @@ func TestRestoreThatIsAppliedAgainIsRefused(t *testing.T) {
 	}
 }
 
+func TestRestoreIsRefusedByAClusterThatIsRecreatedOverItsData(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t)
+	e.newCluster(nil)
+	e.runInstances(corev1.PodRunning, corev1.PodRunning, corev1.PodRunning)
+	running := e.cluster().Status
+	e.newRestore()
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		s.AppliedRestores = []string{"z", "a"}
+		s.Restore.Step, s.Restore.Point = mysqlv1.RestoreDone, &mysqlv1.RestorePoint{}
+	})
+	e.reconcile(e.restores, "shop")
+	first := get(e, "undo", &mysqlv1.MySQLRestore{})
+	e.must(e.api.Delete(t.Context(), first))
+	e.recreate(e.cluster())
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) { *s = running })
+
+	e.create(&mysqlv1.MySQLRestore{ObjectMeta: e.meta("undo"), Spec: first.Spec})
+	e.reconcile(e.restores, "shop")
+	e.want(get(e, "undo", &mysqlv1.MySQLRestore{}).Status.Conditions, mysqlv1.ConditionComplete, mysqlv1.ReasonRestoreFailed, "give it a new name")
+	if diff := cmp.Diff([]string{"z", "a", "undo"}, e.cluster().Status.AppliedRestores); diff != "" {
+		t.Errorf("status.appliedRestores (-want +got):\n%s", diff)
+	}
+}
+
 func TestRecreatedTableRestoreDoesNotRunAgain(t *testing.T) {
 	t.Parallel()
 	e := newTableEnv(t)

@@ -7,6 +7,7 @@ import (
 	"errors"
 
 	"github.com/go-logr/logr"
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/utils/clock"
@@ -66,8 +67,10 @@ type state struct {
 	restores []*mysqlv1.MySQLRestore
 	// unrecorded are the finished MySQLRestores whose record is outdated.
 	unrecorded []*mysqlv1.MySQLRestore
-	// completed names the MySQLRestores that have completed.
+	// completed names the MySQLRestores that have completed, as they or the Secret say.
 	completed []string
+	// secret is the cluster's internal Secret, or nil.
+	secret *corev1.Secret
 	// progress is that of the Job, if it was observed.
 	progress *mysqlv1.Progress
 }
@@ -98,7 +101,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 		}
 	}
 	if err == nil {
-		err = r.recordApplication(ctx, s.cluster)
+		err = errors.Join(r.keepApplied(ctx, s), r.recordApplication(ctx, s.cluster))
 	}
 	switch {
 	case apierrors.IsConflict(err):

@@ -56,7 +56,10 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 	slices.SortFunc(s.restores, func(a, b *mysqlv1.MySQLRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	return s, nil
+	if s.cluster == nil {
+		return s, nil
+	}
+	return s, s.loadApplied(ctx, reader)
 }
 
 func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error) {
