@@ -9,6 +9,7 @@ import (
 	"os/signal"
 	"syscall"
 
+	"k8s.io/apimachinery/pkg/util/runtime"
 	"k8s.io/cli-runtime/pkg/genericiooptions"
 	"k8s.io/utils/clock"
 
@@ -23,6 +24,13 @@ func main() { os.Exit(run()) }
 func run() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	// After a signal, client-go would log an error for each stream that is closed.
+	report := runtime.ErrorHandlers[0]
+	runtime.ErrorHandlers[0] = func(caller context.Context, err error, message string, values ...any) {
+		if ctx.Err() == nil {
+			report(caller, err, message, values...)
+		}
+	}
 	tool := plugin.Tool{
 		Streams:     genericiooptions.IOStreams{In: os.Stdin, Out: os.Stdout, ErrOut: os.Stderr},
 		Clock:       clock.RealClock{},

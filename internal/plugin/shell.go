@@ -25,6 +25,17 @@ import (
 // no command line.
 const clientScript = `MYSQL_PWD=$(cat "$0") && export MYSQL_PWD MYSQL_HISTFILE=/dev/null && exec mysql "$@"`
 
+// endMark follows the last statement of complete input. It is white space, so that it changes no statement.
+const endMark = " \t\t \t   \t\t\t  \t \t\t\t\t   \t \t  "
+
+// guardedScript is clientScript for input that ends with endMark. The client runs an unterminated statement when its
+// input ends, and a lost connection ends it at any byte. Without the mark, the script therefore adds text that makes
+// the statement invalid, also from within a comment or a string.
+func guardedScript() string {
+	return fmt.Sprintf(`{ [ "$(tee /dev/fd/3 | tail -c %d)" = '%s' ] || printf '\n*/ incomplete input ('; } 3>&1 | { %s; }`,
+		len(endMark), endMark, clientScript)
+}
+
 // promptEnd ends the prompt of an interactive session.
 const promptEnd = "]> "
 
@@ -236,13 +247,15 @@ func (s session) runStatements(ctx context.Context, t shellTarget, input io.Read
 	stopped := errors.New("the client stopped at an error")
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	in, failure := &trackedReader{reader: input}, &errorTail{failed: make(chan struct{}, 1)}
+	in, failure := &trackedReader{reader: io.MultiReader(input, strings.NewReader("\n"+endMark))}, &errorTail{failed: make(chan struct{}, 1)}
 	go s.awaitExit(ctx, failure.failed, func() { cancel(stopped) })
 	err := s.Exec(ctx, s.flags, t.pod, Process{
-		Command: t.client(options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
+		Command: t.command(guardedScript(), options), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
 	})
 	if errors.Is(context.Cause(ctx), stopped) {
 		err = stopped
+	} else if ctx.Err() != nil {
+		return fmt.Errorf("interrupted; %s may still run the complete statements that it has received. `kubectl mysql top` shows the session", t.pod.Name)
 	}
 	if remedy := failure.remedy(t); err != nil && remedy != "" {
 		return errors.New(remedy)

@@ -6,6 +6,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"fmt"
 	"io"
 	"os"
 	"os/exec"
@@ -219,6 +220,7 @@ func TestShellOnRealServer(t *testing.T) {
 		}
 	})
 	t.Run("stores text exactly or not at all", func(t *testing.T) { storesTextExactlyOrNotAtAll(t, s) })
+	t.Run("runs no statement that was cut off", func(t *testing.T) { runsNoStatementThatWasCutOff(t, s) })
 	t.Run("loads a dump with GTIDs only through the binlog", func(t *testing.T) { loadsDump(t, s) })
 	t.Run("cannot bypass replication", func(t *testing.T) {
 		for _, statement := range []string{
@@ -246,6 +248,35 @@ func TestShellOnRealServer(t *testing.T) {
 		s.Query(t, "SET GLOBAL partial_revokes = 1, GLOBAL max_prepared_stmt_count = 0; DROP USER `keelson-admin`@localhost;"+s.accounts)
 		s.succeeds(t, "SELECT * FROM t")
 	})
+}
+
+// The pod sees a lost connection as the end of the input.
+func runsNoStatementThatWasCutOff(t *testing.T, s shellServer) {
+	t.Helper()
+	s.Query(t, "CREATE TABLE app.kept (id INT PRIMARY KEY); INSERT app.kept VALUES (1)")
+	defer s.Query(t, "DROP TABLE app.kept")
+	const statement = "DELETE FROM kept /* a */ -- b\n/*!80000 WHERE 'c' = 'c' */ AND (id = 12)"
+	for length := range int64(len(statement)) + 1 {
+		cut := s
+		cut.tool.Exec = func(ctx context.Context, flags genericclioptions.RESTClientGetter, pod types.NamespacedName, p Process) error {
+			p.In = io.LimitReader(p.In, length)
+			return s.tool.Exec(ctx, flags, pod, p)
+		}
+		if r := cut.shell(t, statement); r.err == nil || s.Query(t, "TABLE app.kept") != "1" {
+			t.Fatalf("%q ran; the shell returned %v", statement[:length], r.err)
+		}
+	}
+	s.succeeds(t, statement)
+}
+
+func TestShellSaysWhatAnInterruptionLeaves(t *testing.T) {
+	ctx, interrupt := context.WithCancel(t.Context())
+	s := session{Tool: Tool{Clock: stillClock{}, Exec: func(context.Context, genericclioptions.RESTClientGetter, types.NamespacedName, Process) error {
+		interrupt()
+		return ctx.Err()
+	}}}
+	err := s.runStatements(ctx, shellTarget{pod: types.NamespacedName{Name: "orders-0"}}, strings.NewReader("DO 1"), nil)
+	mustContain(t, fmt.Sprint(err), "orders-0 may still run the complete statements")
 }
 
 func loadsDump(t *testing.T, s shellServer) {
