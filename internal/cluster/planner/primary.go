@@ -74,8 +74,11 @@ func whyNoFailover(v View, i Instance) []string {
 
 // whyNoQuickFailover returns why the eligible members would not serve sooner than the old primary.
 func whyNoQuickFailover(v View, members []Instance) string {
-	if len(members) >= v.Spec.requiredCopies() {
+	switch {
+	case len(members) >= v.Spec.requiredCopies():
 		return "the replicas have a large apply backlog"
+	case len(members) == 0:
+		return "no other instance can take over"
 	}
 	return fmt.Sprintf("fewer than %d instances could continue without it", v.Spec.requiredCopies())
 }
