@@ -19,6 +19,7 @@ const (
 	reasonIdentity        = "Equal GTID sets must mean equal data. A filter, a skipped error or a reused identity would make instances diverge silently."
 	reasonDurable         = "A write is acknowledged only when it is on the primary's disk and every in-sync instance has received it. These settings control durability."
 	reasonLogs            = "The instance manager reads the binary and relay logs while mysqld is stopped, to determine what an instance holds after a crash."
+	reasonEncryption      = "The instance manager and the archive read the binlogs, and no instance has a MySQL keyring. Use a StorageClass that encrypts."
 	reasonClosed          = "mysqld starts read-only and offline until the instance manager knows its role. Otherwise a crashed primary would restart writable."
 	reasonAck             = "The in-sync set determines which replicas acknowledge writes and how a lost source is detected."
 	reasonInstrumentation = "The instance manager finds sessions, locks and waiting commits in performance_schema. Without it, a replica that is not a member could keep acknowledging."
@@ -55,8 +56,9 @@ func ownedGroups() []ownedGroup {
 			tc_heuristic_recover`},
 		{reasonDurable, `log_bin sync_binlog binlog_error_action binlog_order_commits innodb_flush_log_at_trx_commit
 			innodb_doublewrite innodb_flush_method innodb_force_recovery innodb_read_only`},
-		{reasonLogs, `log_bin_index binlog_checksum binlog_encryption relay_log relay_log_index relay_log_purge relay_log_recovery
+		{reasonLogs, `log_bin_index binlog_checksum relay_log relay_log_index relay_log_purge relay_log_recovery
 			relay_log_space_limit master_info_repository relay_log_info_repository`},
+		{reasonEncryption, `binlog_encryption`},
 		{reasonClosed, `read_only super_read_only offline_mode init_file persisted_globals_load`},
 		{reasonAck, `rpl_semi_sync_* replication_sender_observe_commit_only replica_net_timeout slave_net_timeout plugin_*
 			early_plugin_load clone clone_ssl_* clone_valid_donor_list group_replication_*`},
