@@ -59,7 +59,7 @@ func runTask(args []string) error {
 	case t.Kind == task.KindSite:
 		return runAgent(ctx, *address, (&siteagent.Agent{Task: t, Log: runner.Log}).Run)
 	case t.Import != nil:
-		run = copier.Runner(runner).Run
+		run = copier.Runner{Task: t, Report: runner.Report, Log: runner.Log}.Run
 	}
 	server, err := serveStatus(ctx, *address, runner.Report)
 	if err != nil {

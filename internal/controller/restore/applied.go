@@ -22,7 +22,7 @@ import (
 const maxApplied = 100
 
 // appliedRestores returns the names of the MySQLRestores that have replaced a cluster's data, oldest first. completed
-// are those that other objects name, newest first; an earlier release or a lost status has left no other record of them.
+// are those that other objects name, newest first; an earlier release or a lost status has left no other record.
 func appliedRestores(status mysqlv1.MySQLClusterStatus, completed []string) []string {
 	names := slices.Clone(status.AppliedRestores)
 	if r := status.Restore; r != nil && r.Name != "" && r.Name != naming.RestoreRebuild && !slices.Contains(names, r.Name) &&

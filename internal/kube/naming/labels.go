@@ -44,7 +44,7 @@ const (
 	AnnotationRun = Group + "/run"
 	// AnnotationApplication records the database and the owner of restored data, if they are not those of the spec.
 	AnnotationApplication = Group + "/application"
-	// AnnotationAppliedRestores keeps a copy of status.appliedRestores on the internal Secret, which is retained with the PVCs.
+	// AnnotationAppliedRestores keeps status.appliedRestores on the internal Secret, which is retained with the PVCs.
 	AnnotationAppliedRestores = Group + "/applied-restores"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
