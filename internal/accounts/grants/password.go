@@ -14,7 +14,8 @@ type Passwords struct {
 	// InGracePeriod is true while the password before the published one must stay valid.
 	InGracePeriod bool
 	HasSecondary  bool
-	// CanRetain is false if MySQL cannot keep the primary password: it is empty, or has another authentication plugin.
+	// CanRetain is false if the primary password cannot be kept: it is empty or locked, or has another authentication
+	// plugin.
 	CanRetain bool
 }
 

@@ -65,6 +65,9 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 }
 
 func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary, secrets userSecrets) ([]string, error) {
+	if err := k.forgetDeletion(ctx, user, primary); err != nil {
+		return nil, err
+	}
 	password, err := k.ensurePassword(ctx, user, primary.Cluster, secrets)
 	if err != nil {
 		return nil, err

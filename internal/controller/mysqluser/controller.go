@@ -38,9 +38,10 @@ type Snapshots interface {
 	Get(key instances.Key) (instances.Observation, bool)
 }
 
-// Setup adds the controller to the manager.
+// Setup adds the controllers of MySQLUsers and of their recorded deletions to the manager.
 func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies, snapshots Snapshots) error {
-	r := &sqlobject.Reconciler[*mysqlv1.MySQLUser]{Dependencies: shared, Kind: kind{shared, snapshots}}
+	k := kind{shared, snapshots}
+	r := &sqlobject.Reconciler[*mysqlv1.MySQLUser]{Dependencies: shared, Kind: k}
 	if err := mgr.GetFieldIndexer().IndexField(ctx, &mysqlv1.MySQLUser{}, bySecret, secretNames); err != nil {
 		return fmt.Errorf("index MySQLUsers: %w", err)
 	}
@@ -54,7 +55,7 @@ func Setup(ctx context.Context, mgr ctrl.Manager, shared sqlobject.Dependencies,
 	if err != nil {
 		return fmt.Errorf("build controller mysqluser: %w", err)
 	}
-	return nil
+	return setupDropper(mgr, k)
 }
 
 func secretNames(object client.Object) []string {
@@ -74,6 +75,8 @@ type kind struct {
 	sqlobject.Dependencies
 	snapshots Snapshots
 }
+
+var _ sqlobject.Recorder[*mysqlv1.MySQLUser] = kind{}
 
 // New implements sqlobject.Kind.
 func (kind) New() *mysqlv1.MySQLUser { return &mysqlv1.MySQLUser{} }

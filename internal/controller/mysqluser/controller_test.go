@@ -318,15 +318,17 @@ func (w *world) testUnavailableCluster(t *testing.T, g *gomega.WithT) {
 	user := w.user(t, "waits", "")
 	w.reports(t, user, mysqlv1.ReasonRestartRequired)
 	w.refusal.Store(nil)
+	database := w.database(t, "waits", "deletionPolicy: Delete")
 	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.reports(t, database, mysqlv1.ReasonApplied)
 
 	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
 	must(t, w.patch(t, cluster, `{"metadata":{"annotations":{"mysql.keelson.dev/paused":"true"}}}`))
 	w.reports(t, user, mysqlv1.ReasonWaitingForCluster)
-	must(t, w.Delete(t.Context(), user))
-	w.reports(t, user, mysqlv1.ReasonDeleting)
+	must(t, w.Delete(t.Context(), database))
+	w.reports(t, database, mysqlv1.ReasonDeleting)
 	w.clock.SetTime(w.clock.Now().Add(time.Hour))
-	w.remove(t, user)
+	w.remove(t, database)
 	g.Expect(w.events()).To(gomega.ContainSubstring("Did not drop waits: MySQLCluster db is paused"))
 	must(t, w.patch(t, cluster, `{"metadata":{"annotations":null}}`))
 }

@@ -48,10 +48,15 @@ func (w *world) testDefiner(t *testing.T, g *gomega.WithT) {
 		CREATE DEFINER = author TRIGGER g BEFORE INSERT ON t FOR EACH ROW SET NEW.c = 2;
 		CREATE DEFINER = author VIEW v AS SELECT c FROM t; CREATE DEFINER = author PROCEDURE p() DO 1;
 		CREATE DEFINER = author EVENT e ON SCHEDULE EVERY 1 DAY DISABLE DO SET @a = 1`)
+	open := session(t, w.mysqld, "author", password)
 	w.remove(t, user)
+	eventually(t, open).ShouldNot(gomega.Succeed())
 	g.Expect(w.events()).To(gomega.MatchRegexp("Did not drop author: .* event stored.e, routine stored.p, trigger stored.g, view stored.v;"))
 	g.Expect(w.as(t, "author", password, "DO 1")).To(gomega.MatchError(gomega.ContainSubstring("locked")))
 	g.Expect(w.mysqld.Query(t, "USE `stored`; INSERT INTO t VALUES (1); SELECT c FROM v")).To(gomega.Equal("2"))
+
+	w.reports(t, w.user(t, "author", ""), mysqlv1.ReasonApplied)
+	g.Expect(w.as(t, "author", password, "DO 1")).To(isDenied(), "the password of a locked account has no grace period")
 }
 
 // aheadOfCache is the uncached reader. It can show a deletion of the cluster that the cache does not show.

@@ -87,11 +87,13 @@ type world struct {
 func newWorld(t *testing.T) *world {
 	t.Helper()
 	w := &world{Client: server.Client(t), namespace: server.Namespace(t), clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0))}
-	w.mysqld = mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON")
+	w.mysqld = mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
+		"--skip-networking=OFF", "--bind-address=127.0.0.1", fmt.Sprint("--port=", mysqld.FreePort(t)))
 	w.mysqld.Query(t, "CREATE USER keelson@localhost; GRANT ALL ON *.* TO keelson@localhost WITH GRANT OPTION")
 	w.serve(t)
 	w.create(t, &mysqlv1.MySQLCluster{}, "db", `{version: 9.7.4, replicas: 1, storage: {size: 1Gi}}`)
 	w.setSecret(t, "db-app", naming.KeyCACert, "the CA")
+	w.setSecret(t, "db-internal", naming.KeyManagerPassword, "app")
 	w.failOver(t)
 	w.runControllers(t)
 	return w
@@ -104,20 +106,55 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (w *world) serve(t *testing.T) {
+// runService runs the Accounts component beside a mysqld.
+func (w *world) runService(t *testing.T, m *mysqld.Server, role wire.Role) (component.Registration, *sql.DB) {
 	t.Helper()
 	dir := t.TempDir()
 	for _, key := range []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyAppUsername} {
 		must(t, os.WriteFile(filepath.Join(dir, key), []byte("app"), 0o600))
 	}
-	db, err := mysql.OpenPool(w.mysqld.Socket, naming.AccountManager, func() (string, error) { return "", nil }, 1)
-	must(t, err)
+	open := func() *sql.DB {
+		db, err := mysql.OpenPool(m.Socket, naming.AccountManager, func() (string, error) { return "", nil }, 1)
+		must(t, err)
+		t.Cleanup(func() { must(t, db.Close()) })
+		return db
+	}
+	db, observer := open(), open()
 	registration := accounts.NewService(layout.Paths{Internal: dir, App: dir}, func() *sql.DB { return db })
-	must(t, registration.Component.Run(t.Context(), component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) {
+	env := component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) {
+		sets := &wire.GTIDs{}
+		_ = observer.QueryRowContext(t.Context(), "SELECT @@gtid_executed").Scan(&sets.Executed) // fails when the test ends
 		return &wire.Snapshot{
-			Marker: &wire.Marker{Role: wire.Role_ROLE_PRIMARY, Open: true, Epoch: w.epoch.Load()}, Server: &wire.Server{Open: true},
+			Marker: &wire.Marker{Role: role, Open: true, Epoch: w.epoch.Load()}, Server: &wire.Server{Open: true, StartId: "1"}, Gtid: sets,
 		}, nil
-	}}))
+	}}
+	done := make(chan error)
+	go func() { done <- registration.Component.Run(t.Context(), env) }()
+	t.Cleanup(func() { must(t, <-done) })
+	return registration, db
+}
+
+// addReplica starts a replica that the operator does not reach.
+func (w *world) addReplica(t *testing.T) *mysqld.Server {
+	t.Helper()
+	replica := mysqld.StartBare(t, "--server-id=2", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--innodb-flush-log-at-trx-commit=0")
+	replica.Query(t, `CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = `+w.mysqld.Query(t, "SELECT @@port")+
+		`, SOURCE_USER = 'root', SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1; START REPLICA`)
+	w.awaitReplica(t, replica)
+	w.runService(t, replica, wire.Role_ROLE_REPLICA)
+	return replica
+}
+
+func (w *world) awaitReplica(t *testing.T, replica *mysqld.Server) {
+	t.Helper()
+	if replica.Query(t, "SELECT WAIT_FOR_EXECUTED_GTID_SET('"+w.mysqld.Query(t, "SELECT @@gtid_executed")+"', 30)") != "0" {
+		t.Fatalf("the replica lags:\n%s", replica.Log())
+	}
+}
+
+func (w *world) serve(t *testing.T) {
+	t.Helper()
+	registration, db := w.runService(t, w.mysqld, wire.Role_ROLE_PRIMARY)
 	rpc := grpc.NewServer(grpc.UnaryInterceptor(w.intercept))
 	rpc.RegisterService(registration.Services[0].Desc, registration.Services[0].Impl)
 	w.serveInitialSQL(t, rpc, db)
@@ -128,7 +165,7 @@ func (w *world) serve(t *testing.T) {
 	must(t, err)
 	t.Cleanup(func() {
 		rpc.Stop()
-		must(t, errors.Join(conn.Close(), db.Close()))
+		must(t, conn.Close())
 	})
 	w.accounts = wire.NewAccountsClient(conn)
 	w.initial = wire.NewInitialSQLClient(conn)
@@ -291,6 +328,17 @@ func (w *world) as(t *testing.T, user, password, statement string) error {
 	db := sql.OpenDB(connector)
 	_, err = db.ExecContext(t.Context(), statement)
 	return errors.Join(err, db.Close())
+}
+
+// session opens a session, and returns a function that fails once it has ended.
+func session(t *testing.T, m *mysqld.Server, user, password string) func() error {
+	t.Helper()
+	db, err := sql.Open("mysql", user+":"+password+"@unix("+m.Socket+")/")
+	must(t, err)
+	conn, err := db.Conn(t.Context())
+	must(t, err)
+	t.Cleanup(func() { _, _ = conn.Close(), db.Close() }) // the session may have been killed
+	return func() error { return conn.PingContext(t.Context()) }
 }
 
 func eventually(t *testing.T, actual any) gomega.AsyncAssertion {

@@ -4,7 +4,6 @@ package mysqluser_test
 
 import (
 	"context"
-	"database/sql"
 	"fmt"
 	"testing"
 
@@ -71,12 +70,7 @@ func (m *team) as(t *testing.T, user, statement string) error {
 // session opens a session, and returns a function that fails once it has ended.
 func (m *team) session(t *testing.T, user string) func() error {
 	t.Helper()
-	db, err := sql.Open("mysql", user+":"+m.secret(t, user, "password")+"@unix("+m.w.mysqld.Socket+")/")
-	must(t, err)
-	conn, err := db.Conn(t.Context())
-	must(t, err)
-	t.Cleanup(func() { _, _ = conn.Close(), db.Close() }) // the session may have been killed
-	return func() error { return conn.PingContext(t.Context()) }
+	return session(t, m.w.mysqld, user, m.secret(t, user, "password"))
 }
 
 // allow replaces spec.allowedNamespaces.

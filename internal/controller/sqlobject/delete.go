@@ -24,6 +24,8 @@ const (
 	// dropTimeout is how long a deleted object waits for a cluster that cannot run its DROP statement. It is counted from
 	// the first failed attempt, so that a deletion during an outage of the operator is still carried out.
 	dropTimeout = 2 * time.Minute
+	// recordTimeout is how much longer it waits if the deletion cannot be recorded.
+	recordTimeout = 30 * time.Second
 	// dropInterval is the delay between attempts.
 	dropInterval = 2 * time.Second
 )
@@ -89,7 +91,7 @@ func (r *Reconciler[T]) dropAndRelease(ctx context.Context, s *scope[T]) (ctrl.R
 	if err := r.findCluster(ctx, r.Uncached, s); err != nil {
 		return ctrl.Result{}, err
 	}
-	outcome, pending := r.tryDrop(ctx, s)
+	outcome, pending := r.drop(ctx, s)
 	if pending != nil {
 		return r.awaitDrop(ctx, s, pending)
 	}
@@ -120,47 +122,72 @@ func (r *Reconciler[T]) retentionCause(s *scope[T]) string {
 	if s.requester == nil {
 		return r.notAllowed(s)
 	}
-	if s.cluster == nil || s.cluster.DeletionTimestamp != nil {
-		return unavailable(s.Cluster.Name, s.cluster)
-	}
 	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
 		return err.Error()
 	}
 	return ""
 }
 
-// tryDrop returns the final outcome, or the state to report until the next attempt.
-func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) (outcome events.Event, pending *NotReadyError) {
+// attempt is the result of one attempt to drop.
+type attempt struct {
+	// outcome is the event to report if the object is released now.
+	outcome events.Event
+	// failure is nil if no other attempt is needed. wait is true if the object stays for one.
+	failure *NotReadyError
+	wait    bool
+}
+
+// drop returns the final outcome, or the state to report until the next attempt.
+func (r *Reconciler[T]) drop(ctx context.Context, s *scope[T]) (outcome events.Event, pending *NotReadyError) {
 	if cause := r.retentionCause(s); cause != "" {
 		return events.NotDropped(s.Name, cause), nil
+	}
+	a := r.tryDrop(ctx, s)
+	// A recorded deletion does not need its object, so that waits only for a primary that should respond.
+	if recorder, ok := r.Kind.(Recorder[T]); ok && a.failure != nil && (!a.wait || unavailable(s.Cluster.Name, s.cluster) != "") {
+		switch recorded, err := recorder.RecordDeletion(ctx, s.object); {
+		case recorded:
+			return events.DropPostponed(s.Name, a.failure.Message), nil
+		case err != nil && r.failingFor(s.object, err) < dropTimeout+recordTimeout:
+			return outcome, &NotReadyError{mysqlv1.ReasonApplyFailed, "record the deletion: " + err.Error()}
+		}
+	}
+	if a.wait {
+		return outcome, a.failure
+	}
+	return a.outcome, nil
+}
+
+func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) attempt {
+	if s.cluster == nil || s.cluster.DeletionTimestamp != nil {
+		cause := unavailable(s.Cluster.Name, s.cluster)
+		return attempt{outcome: events.NotDropped(s.Name, cause), failure: &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}}
 	}
 	primary, err := r.primary(ctx, s)
 	if err == nil {
 		err = r.Kind.Drop(ctx, s.object, primary)
 	}
 	if err == nil {
-		return events.Dropped(s.Name), nil
+		return attempt{outcome: events.Dropped(s.Name)}
 	}
 	if retained, ok := errors.AsType[*RetainedError](err); ok {
-		return events.NotDropped(s.Name, retained.Cause), nil
+		return attempt{outcome: events.NotDropped(s.Name, retained.Cause)}
 	}
-	if pending, _ = explain(err, s.Cluster.Name); pending == nil {
-		pending = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
+	failure, _ := explain(err, s.Cluster.Name)
+	if failure == nil {
+		failure = &NotReadyError{mysqlv1.ReasonApplyFailed, err.Error()}
 	}
-	if pending.Reason == mysqlv1.ReasonNameTaken {
-		return events.NotDropped(s.Name, "it does not belong to this namespace"), nil
+	if failure.Reason == mysqlv1.ReasonNameTaken {
+		return attempt{outcome: events.NotDropped(s.Name, "it does not belong to this namespace")}
 	}
-	if r.failingFor(s.object, err) < dropTimeout {
-		return outcome, pending
-	}
-	return events.NotDropped(s.Name, pending.Message+"; drop it with SQL"), nil
+	return attempt{events.NotDropped(s.Name, failure.Message+"; drop it with SQL"), failure, r.failingFor(s.object, err) < dropTimeout}
 }
 
 func (r *Reconciler[T]) awaitDrop(ctx context.Context, s *scope[T], state *NotReadyError) (ctrl.Result, error) {
 	stored := r.clone(s.object)
 	r.setReady(s, metav1.ConditionFalse, mysqlv1.ReasonDeleting, fmt.Sprintf(
 		"cannot drop %s yet: %s. After %s of failed attempts, not counting time during which a database is being dropped, "+
-			"this object is deleted without dropping it", s.Name, state.Message, dropTimeout))
+			"this object is deleted anyway", s.Name, state.Message, dropTimeout))
 	return ctrl.Result{RequeueAfter: dropInterval}, r.writeStatus(ctx, stored, s.object)
 }
 

@@ -28,6 +28,12 @@ type Kind[T client.Object] interface {
 	DeleteChildren(ctx context.Context, object T) error
 }
 
+// Recorder is a Kind that can carry out a deletion after the object is gone.
+type Recorder[T client.Object] interface {
+	// RecordDeletion stores the deletion. It returns false if the cluster has no data in which to carry it out.
+	RecordDeletion(ctx context.Context, object T) (bool, error)
+}
+
 // Description is an object's spec with its defaults, and its status.
 type Description struct {
 	Cluster mysqlv1.ClusterReference

@@ -46,14 +46,16 @@ type service struct {
 	env   atomic.Pointer[component.Env]
 	// dropping counts the sessions that are dropping a database, which can outlast the request by minutes.
 	dropping atomic.Int32
+	watcher  watcher
 
 	ending       sync.Mutex // guards restrictions
 	restrictions admin.Restrictions
 }
 
-// Run implements component.Component. All work is done in the handlers.
-func (s *service) Run(_ context.Context, env component.Env) error {
+// Run implements component.Component.
+func (s *service) Run(ctx context.Context, env component.Env) error {
 	s.env.Store(&env)
+	s.watcher.run(ctx, env, s.db)
 	return nil
 }
 
@@ -89,6 +91,9 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 			return err
 		}
 		result, err := session.ApplyUser(ctx, want)
+		if err == nil && len(result.Changes) > 0 {
+			err = s.watcher.endSessions(ctx, session)
+		}
 		if err != nil {
 			return err
 		}
@@ -111,11 +116,15 @@ func (s *service) DropUser(ctx context.Context, r *wire.UserRequest) (*wire.User
 	if err != nil {
 		return nil, err
 	}
+	var deleted time.Time
+	if second := r.GetDeletedAt(); second != 0 {
+		deleted = time.Unix(second, 0)
+	}
 	reply := &wire.UserReply{}
 	return reply, s.drop(ctx, r, admin.KindUser, grants.CheckUser(r.GetName(), owner), func(session *admin.Session) error {
-		defined, err := session.DropUser(ctx, userOf(r).Account)
-		if defined != "" {
-			reply.Failures = []string{"the account was locked instead, because it is the definer of " + defined +
+		result, err := session.DropUser(ctx, userOf(r).Account, deleted)
+		if reply.Dropped = result.Dropped; result.Defined != "" {
+			reply.Failures = []string{"the account was locked instead, because it is the definer of " + result.Defined +
 				"; drop these objects or change their definer, then drop the account with SQL"}
 		}
 		return err

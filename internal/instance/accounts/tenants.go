@@ -37,7 +37,7 @@ func (s *service) apply(ctx context.Context, r request, kind string, invalid err
 }
 
 // drop is run for a name that is the requester's. The name stays so, because accounts keep their privileges on a
-// dropped database, and sessions outlive a dropped account.
+// dropped database, and a replica may still have the sessions of a dropped account.
 func (s *service) drop(ctx context.Context, r request, kind string, invalid error, work func(*admin.Session) error) error {
 	return s.run(ctx, r.GetTerm(), invalid, func(session *admin.Session) error {
 		name := admin.Name{Kind: kind, Text: r.GetName()}

@@ -486,6 +486,9 @@ type UserRequest struct {
 	InGracePeriod bool       `protobuf:"varint,8,opt,name=in_grace_period,json=inGracePeriod,proto3" json:"in_grace_period,omitempty"`
 	Requester     *Requester `protobuf:"bytes,9,opt,name=requester,proto3" json:"requester,omitempty"`
 	Revision      string     `protobuf:"bytes,10,opt,name=revision,proto3" json:"revision,omitempty"` // differs for each change of the spec
+	// deleted_at is when the MySQLUser was deleted, in Unix seconds, if DropUser is called afterwards. From release 0.6.0,
+	// an account that was created with SQL since then stays.
+	DeletedAt     int64 `protobuf:"varint,11,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -590,6 +593,13 @@ func (x *UserRequest) GetRevision() string {
 	return ""
 }
 
+func (x *UserRequest) GetDeletedAt() int64 {
+	if x != nil {
+		return x.DeletedAt
+	}
+	return 0
+}
+
 type UserReply struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	Changes         []string               `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`                                         // the differences that were removed, for users
@@ -603,6 +613,7 @@ type UserReply struct {
 	Withheld           []string `protobuf:"bytes,8,rep,name=withheld,proto3" json:"withheld,omitempty"`                                                // the grants that the tenant may not have, for users
 	ReplicationRevoked bool     `protobuf:"varint,9,opt,name=replication_revoked,json=replicationRevoked,proto3" json:"replication_revoked,omitempty"` // a client of the account has acknowledged commits at this revision
 	SharedDatabases    []string `protobuf:"bytes,10,rep,name=shared_databases,json=sharedDatabases,proto3" json:"shared_databases,omitempty"`          // those of other tenants to which the account may write
+	Dropped            bool     `protobuf:"varint,11,opt,name=dropped,proto3" json:"dropped,omitempty"`                                                // DropUser has dropped the account. Release 0.5.0 does not report it
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -707,6 +718,13 @@ func (x *UserReply) GetSharedDatabases() []string {
 	return nil
 }
 
+func (x *UserReply) GetDropped() bool {
+	if x != nil {
+		return x.Dropped
+	}
+	return false
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
@@ -747,7 +765,7 @@ const file_accounts_proto_rawDesc = "" +
 	"privileges\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
 	"\x05table\x18\x03 \x01(\tR\x05table\x12)\n" +
-	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\x8d\x03\n" +
+	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\xac\x03\n" +
 	"\vUserRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -759,7 +777,9 @@ const file_accounts_proto_rawDesc = "" +
 	"\x0fin_grace_period\x18\b \x01(\bR\rinGracePeriod\x128\n" +
 	"\trequester\x18\t \x01(\v2\x1a.keelson.wire.v1.RequesterR\trequester\x12\x1a\n" +
 	"\brevision\x18\n" +
-	" \x01(\tR\brevision\"\xfc\x02\n" +
+	" \x01(\tR\brevision\x12\x1d\n" +
+	"\n" +
+	"deleted_at\x18\v \x01(\x03R\tdeletedAt\"\x96\x03\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
@@ -771,7 +791,8 @@ const file_accounts_proto_rawDesc = "" +
 	"\bwithheld\x18\b \x03(\tR\bwithheld\x12/\n" +
 	"\x13replication_revoked\x18\t \x01(\bR\x12replicationRevoked\x12)\n" +
 	"\x10shared_databases\x18\n" +
-	" \x03(\tR\x0fsharedDatabases2\x86\x05\n" +
+	" \x03(\tR\x0fsharedDatabases\x12\x18\n" +
+	"\adropped\x18\v \x01(\bR\adropped2\x86\x05\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +

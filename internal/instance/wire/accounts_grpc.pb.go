@@ -47,7 +47,7 @@ type AccountsClient interface {
 	// DropDatabase uses only term, requester and name.
 	DropDatabase(ctx context.Context, in *DatabaseRequest, opts ...grpc.CallOption) (*DatabaseReply, error)
 	ApplyUser(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
-	// DropUser uses only term, requester, name and host.
+	// DropUser uses only term, requester, name, host and deleted_at.
 	DropUser(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
 	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
 	CheckRequesters(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
@@ -162,7 +162,7 @@ type AccountsServer interface {
 	// DropDatabase uses only term, requester and name.
 	DropDatabase(context.Context, *DatabaseRequest) (*DatabaseReply, error)
 	ApplyUser(context.Context, *UserRequest) (*UserReply, error)
-	// DropUser uses only term, requester, name and host.
+	// DropUser uses only term, requester, name, host and deleted_at.
 	DropUser(context.Context, *UserRequest) (*UserReply, error)
 	// CheckRequesters does nothing. It shows that the manager does not ignore requester and database_pattern.
 	CheckRequesters(context.Context, *TenantsRequest) (*TenantsReply, error)

@@ -12,6 +12,9 @@ const (
 	// AnnotationPasswordChanged is when a MySQLUser's connection Secret received its password, in RFC 3339 format. The
 	// grace period of the previous password starts then.
 	AnnotationPasswordChanged = Group + "/password-changed"
+	// AnnotationDeletedUsers lists the accounts of deleted MySQLUsers on the internal Secret, which is retained with
+	// the PVCs.
+	AnnotationDeletedUsers = Group + "/deleted-users"
 	// OwnerAccounts is the field owner of what the operator writes for MySQLUsers and MySQLDatabases.
 	OwnerAccounts = "mysql-operator/accounts"
 )

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -153,7 +154,7 @@ func (i InitialSQL) CloseAccount(ctx context.Context) error {
 	if id.Valid {
 		_, _ = i.session.conn.ExecContext(ctx, "KILL ?", id.Int64) // it may have ended since
 	}
-	_, err = i.session.DropUser(ctx, i.Account)
+	_, err = i.session.DropUser(ctx, i.Account, time.Time{})
 	return err
 }
 

@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -55,6 +56,10 @@ type storedUser struct {
 	expired, locked            bool
 	// restricted is true if the account is locked, or its password can expire.
 	restricted bool
+	// id is empty unless a MySQLUser has managed the account.
+	id string
+	// passwordSet is in Unix seconds, or 0.
+	passwordSet int64
 }
 
 // ApplyUser makes an account match want. If it returns no error, Password is valid unless PasswordPending is set.
@@ -68,16 +73,28 @@ func (s *Session) ApplyUser(ctx context.Context, want User) (UserResult, error) 
 	if !have.exists {
 		change := "CREATE USER " + want.String()
 		result.Changes = append(result.Changes, change)
-		err = s.write(ctx, change, change+" "+mysql.IdentifiedBy("", want.Password)+" "+options)
-	} else if err = s.applyPassword(ctx, have, want, &result); err == nil && (have.restricted || have.maxConnections != want.MaxConnections) {
-		change := "ALTER USER " + want.String() + " " + options
-		result.Changes = append(result.Changes, change)
-		err = s.write(ctx, change, change)
+		err = s.write(ctx, change, change+" "+mysql.IdentifiedBy("", want.Password)+" "+options+newMark())
+	} else {
+		err = s.alterUser(ctx, have, want, options, &result)
 	}
 	if err == nil {
 		err = s.applyPrivileges(ctx, want, &result)
 	}
 	return result, err
+}
+
+func (s *Session) alterUser(ctx context.Context, have storedUser, want User, options string, result *UserResult) error {
+	if have.id == "" { // not a change to report, because the accounts of release 0.5.0 have no mark either
+		if err := s.write(ctx, "mark the account", "ALTER USER "+want.String()+newMark()); err != nil {
+			return err
+		}
+	}
+	if err := s.applyPassword(ctx, have, want, result); err != nil || !have.restricted && have.maxConnections == want.MaxConnections {
+		return err
+	}
+	change := "ALTER USER " + want.String() + " " + options
+	result.Changes = append(result.Changes, change)
+	return s.write(ctx, change, change)
 }
 
 func (s *Session) applyPassword(ctx context.Context, have storedUser, want User, result *UserResult) error {
@@ -115,7 +132,8 @@ func (u storedUser) compare(want User) grants.Passwords {
 	p := grants.Passwords{
 		Wanted: slots(want.Password), Changing: want.Password != want.Published, InGracePeriod: want.InGracePeriod,
 		HasSecondary: u.secondary != "",
-		CanRetain:    u.primary != "" && (u.plugin == "caching_sha2_password" || u.plugin == "mysql_native_password"),
+		// Nobody logs in with the password of a locked account, and a grace period would make it valid again.
+		CanRetain: u.primary != "" && !u.locked && (u.plugin == "caching_sha2_password" || u.plugin == "mysql_native_password"),
 	}
 	if p.Published = p.Wanted; p.Changing {
 		p.Published = slots(want.Published)
@@ -123,25 +141,40 @@ func (u storedUser) compare(want User) grants.Passwords {
 	return p
 }
 
-// DropUser drops an account if it exists. If the account is the definer of stored objects, DropUser locks it instead
-// and returns some of them. MySQL lets the manager drop a definer, and other clients' statements would then fail with
-// error 1449.
-func (s *Session) DropUser(ctx context.Context, account Account) (defined string, err error) {
+// DropResult describes what DropUser did.
+type DropResult struct {
+	Dropped bool
+	// Defined names some of the stored objects for which the account was locked instead.
+	Defined string
+}
+
+// DropUser drops an account if it exists, and ends its sessions on this server. If the account is the definer of stored
+// objects, DropUser locks it instead. MySQL lets the manager drop a definer, and other clients' statements would then
+// fail with error 1449. Unless deleted is zero, an account that was created with SQL after that time stays.
+func (s *Session) DropUser(ctx context.Context, account Account, deleted time.Time) (result DropResult, err error) {
 	have, err := s.readUser(ctx, account)
-	if err != nil || !have.exists {
-		return "", err
+	if err != nil || !have.exists || have.isNewerThan(deleted) {
+		return result, err
 	}
-	if defined, err = s.readDefinedObjects(ctx, account); err != nil {
-		return "", err
+	if result.Defined, err = s.readDefinedObjects(ctx, account); err != nil {
+		return result, err
 	}
-	statement := "DROP USER " + account.String()
-	if defined != "" {
-		statement = "ALTER USER " + account.String() + " ACCOUNT LOCK"
+	statement := "ALTER USER " + account.String() + " DISCARD OLD PASSWORD ACCOUNT LOCK"
+	if result.Dropped = result.Defined == ""; result.Dropped {
+		statement = "DROP USER " + account.String()
 	}
-	if defined == "" || !have.locked {
-		err = s.write(ctx, statement, statement)
+	if result.Dropped || !have.locked {
+		if err := s.write(ctx, statement, statement); err != nil {
+			return DropResult{}, err
+		}
 	}
-	return defined, err
+	return result, s.endSessions(ctx, map[string]bool{account.Name: true})
+}
+
+// isNewerThan reports whether the account is not that of a MySQLUser that was deleted at a time. The age of the
+// password decides only without a mark, because a client can change its own.
+func (u storedUser) isNewerThan(deleted time.Time) bool {
+	return !deleted.IsZero() && u.id == "" && (u.passwordSet == 0 || u.passwordSet > deleted.Unix())
 }
 
 // readDefinedObjects names the first five stored objects whose definer is the account, and counts the others.
@@ -171,9 +204,10 @@ func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, er
 func (s *Session) readUser(ctx context.Context, a Account) (u storedUser, err error) {
 	err = s.conn.QueryRowContext(ctx, `SELECT TRUE, plugin, COALESCE(authentication_string, ''),
 			COALESCE(User_attributes ->> '$.additional_password', ''), max_user_connections, password_expired = 'Y',
-			account_locked = 'Y', account_locked = 'Y' OR NOT (password_lifetime <=> 0)
+			account_locked = 'Y', account_locked = 'Y' OR NOT (password_lifetime <=> 0), `+columnID+`,
+			COALESCE(UNIX_TIMESTAMP(password_last_changed), 0)
 		FROM mysql.user WHERE User = ? AND Host = ?`, a.Name, a.Host).
-		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.locked, &u.restricted)
+		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.locked, &u.restricted, &u.id, &u.passwordSet)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return u, fmt.Errorf("read the account: %w", err)
 	}

@@ -13,6 +13,7 @@ const (
 	ReasonPasswordChanged mysqlv1.Reason = "PasswordChanged"
 	ReasonDropped         mysqlv1.Reason = "Dropped"
 	ReasonNotDropped      mysqlv1.Reason = "NotDropped"
+	ReasonDropPostponed   mysqlv1.Reason = "DropPostponed"
 )
 
 // Reasons of the events of a cluster that other namespaces use.
@@ -45,6 +46,11 @@ func Dropped(name string) Event {
 // NotDropped is recorded when a MySQLUser or MySQLDatabase is deleted and its deletionPolicy Delete is not carried out.
 func NotDropped(name, cause string) Event {
 	return warning(ReasonNotDropped, "Drop", "Did not drop %s: %s", name, cause)
+}
+
+// DropPostponed is recorded when the account of a deleted MySQLUser cannot be dropped yet. The operator drops it later.
+func DropPostponed(name, cause string) Event {
+	return warning(ReasonDropPostponed, "Drop", "The account %s will be dropped as soon as a primary accepts the statement: %s", name, cause)
 }
 
 // TenantRestricted is recorded when accounts of another namespace are locked or lose privileges.

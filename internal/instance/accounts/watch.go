@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package accounts
+
+import (
+	"context"
+	"database/sql"
+	"sync"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
+)
+
+const (
+	// watchInterval is how long a session can outlive its account on an instance.
+	watchInterval = time.Second
+	// watchTimeout is long because a login that an account statement blocks keeps its connection after the client has
+	// left.
+	watchTimeout = 10 * time.Minute
+)
+
+// watcher ends the sessions of accounts that this instance no longer admits. Each instance has its own, because a
+// replica admits an account until it has applied the DROP, however late that is.
+type watcher struct {
+	// checked is the executed GTID set before the last check.
+	checked string
+
+	mu     sync.Mutex // guards access
+	access grants.Access
+}
+
+func (w *watcher) run(ctx context.Context, env component.Env, db func() *sql.DB) {
+	var logged string
+	for backoff.Sleep(ctx, watchInterval) {
+		switch err := w.check(ctx, env, db()); {
+		case err == nil:
+			logged = ""
+		case ctx.Err() == nil && err.Error() != logged:
+			logged = err.Error()
+			env.Log.Error(err, "Failed to check for sessions of dropped accounts")
+		}
+	}
+}
+
+func (w *watcher) check(ctx context.Context, env component.Env, db *sql.DB) error {
+	snapshot, _ := env.Latest()
+	executed := snapshot.GetGtid().GetExecuted()
+	if db == nil || snapshot.GetServer().GetStartId() == "" || executed == w.checked && w.isSettled() {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
+	defer cancel()
+	marker := snapshot.GetMarker()
+	session, err := admin.Open(ctx, db, Gate(env, &wire.PrimaryTerm{ClusterUid: marker.GetClusterUid(), Epoch: marker.GetEpoch()}))
+	if err != nil {
+		return err
+	}
+	defer session.Close()
+	if err := w.endSessions(ctx, session); err != nil {
+		return err
+	}
+	w.checked = executed
+	return nil
+}
+
+func (w *watcher) isSettled() bool {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return w.access.IsSettled()
+}
+
+// endSessions is also called by a request that has changed an account. Otherwise the next check would end the first
+// sessions of an account that was dropped and created again.
+func (w *watcher) endSessions(ctx context.Context, session *admin.Session) error {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	return session.EndLostSessions(ctx, &w.access)
+}
