@@ -42,6 +42,13 @@ func TestScriptsThatReachBeyondTheServerAreUnsuitable(t *testing.T) {
 	}
 }
 
+func TestOnlyStatisticsAreRemovedFromTheOutput(t *testing.T) {
+	got := withoutStatistics("-> Table scan on t\nt\t0\tPRIMARY\t1\ta\tA\t3\tNULL\nt\t0\t3\n")
+	if want := "t\t0\tPRIMARY\t1\ta\tA\t#\tNULL\nt\t0\t3\n"; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
 func TestDifferenceShowsTheStatementAndBothOutputs(t *testing.T) {
 	got := Difference("SELECT a;\na\n1", "SELECT a;\na")
 	if want := "line 3:\n         | SELECT a;\n         | a\n   plain | 1\n"; got != want {

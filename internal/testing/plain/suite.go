@@ -50,6 +50,13 @@ var variant = regexp.MustCompile(`myisam|_(bka|bnl|nobnl|nojb|icp|mrr|none|hyper
 // plan matches the lines that describe how a query runs. They depend on when InnoDB has last updated its statistics.
 var plan = regexp.MustCompile(`(?m)^( *-> |(\d+|NULL)\t[A-Z][A-Z ]{4,}\t|Note\t1003\t|Handler_read_|Last_query_cost).*\n`)
 
+// cardinality matches a row of SHOW INDEX up to its estimate, which is one of those statistics.
+var cardinality = regexp.MustCompile(`(?m)^([^\t\n]+\t[01]\t[^\t\n]+\t\d+\t[^\t\n]+\t(?:A|D|NULL)\t)\d+\t`)
+
+func withoutStatistics(output string) string {
+	return cardinality.ReplaceAllString(plan.ReplaceAllString(output, ""), "${1}#\t")
+}
+
 // Candidates lists the test files of the directories that are about SQL, not about the administration of a server.
 func (s Suite) Candidates() (names []string) {
 	for _, dir := range []string{"t", "suite/gcol/t", "suite/gis/t", "suite/innodb_fts/t", "suite/json/t"} {
@@ -127,7 +134,7 @@ func (s Suite) Run(ctx context.Context, on Target, name string, timeout time.Dur
 	if _, exited := errors.AsType[*exec.ExitError](err); err != nil && !exited && limited.Err() == nil {
 		return Outcome{}, fmt.Errorf("run mysqltest: %w", err)
 	}
-	text := strings.NewReplacer(logs, "LOGS", on.Socket, "SOCKET").Replace(plan.ReplaceAllString(string(output), ""))
+	text := strings.NewReplacer(logs, "LOGS", on.Socket, "SOCKET").Replace(withoutStatistics(string(output)))
 	return Outcome{Output: text, Complete: err == nil, TimedOut: limited.Err() != nil}, nil
 }
 
