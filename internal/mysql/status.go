@@ -319,6 +319,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 	}
 	port, _ := strconv.Atoi(row["Source_Port"].String) // 0 if it is not a number, which matches no desired port
 	errno, _ := strconv.Atoi(row["Last_IO_Errno"].String)
+	applierErrno, _ := strconv.Atoi(row["Last_SQL_Errno"].String)
 	lag, err := strconv.ParseInt(row["Seconds_Behind_Source"].String, 10, 64)
 	if err != nil {
 		lag = -1
@@ -329,7 +330,7 @@ func channel(row map[string]sql.NullString) (Channel, error) {
 		SourceUser: row["Source_User"].String, SourceUUID: row["Source_UUID"].String,
 		Receiver: Receiver(row["Replica_IO_Running"].String), Applier: row["Replica_SQL_Running"].String == "Yes",
 		Received: received, ReceiverErrno: errno, ReceiverError: withoutAttempt(row["Last_IO_Error"].String),
-		ApplierError: WithoutCredentials(row["Last_SQL_Error"].String), LagSeconds: lag, Filtered: isFiltered(row),
+		ApplierError: DescribeApplierError(applierErrno, row["Last_SQL_Error"].String), LagSeconds: lag, Filtered: isFiltered(row),
 		AnyHostName: row["Source_SSL_Verify_Server_Cert"].String == "No",
 		// The rest of the state depends on terminology_use_previous.
 		WritingRelayLog: strings.HasPrefix(row["Replica_IO_State"].String, "Queueing "),

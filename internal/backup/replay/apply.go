@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -109,18 +110,23 @@ func readApplier(ctx context.Context, db *sql.DB) (applier, error) {
 	// A worker's error names the cause, whereas the coordinator's only refers to the worker. The coordinator has no row
 	// while the workers are being stopped.
 	const workers = ` FROM performance_schema.replication_applier_status_by_worker w WHERE w.CHANNEL_NAME = a.CHANNEL_NAME`
+	// Those that wait for a failed worker report 3030.
+	const failed = workers + ` AND w.LAST_ERROR_NUMBER <> 0 ORDER BY w.LAST_ERROR_NUMBER = 3030, w.WORKER_ID LIMIT 1`
 	const query = `SELECT a.SERVICE_STATE = 'ON',
 			COALESCE(PROCESSING_TRANSACTION, '') <> '' OR EXISTS (SELECT 1` + workers + ` AND w.APPLYING_TRANSACTION <> ''),
-			COALESCE((SELECT MAX(w.LAST_ERROR_MESSAGE)` + workers + ` AND w.LAST_ERROR_NUMBER <> 0), LAST_ERROR_MESSAGE, ''),
+			COALESCE((SELECT w.LAST_ERROR_NUMBER` + failed + `), LAST_ERROR_NUMBER, 0),
+			COALESCE((SELECT w.LAST_ERROR_MESSAGE` + failed + `), LAST_ERROR_MESSAGE, ''),
 			@@GLOBAL.gtid_executed
 		FROM performance_schema.replication_applier_status a
 			LEFT JOIN performance_schema.replication_applier_status_by_coordinator USING (CHANNEL_NAME)
 		WHERE a.CHANNEL_NAME = '` + channel + `'`
 	var a applier
 	var executed []byte
-	if err := db.QueryRowContext(ctx, query).Scan(&a.running, &a.busy, &a.lastError, &executed); err != nil {
+	var number int
+	if err := db.QueryRowContext(ctx, query).Scan(&a.running, &a.busy, &number, &a.lastError, &executed); err != nil {
 		return applier{}, err
 	}
+	a.lastError = mysql.DescribeApplierError(number, a.lastError)
 	err := a.executed.UnmarshalText(executed)
 	return a, err
 }

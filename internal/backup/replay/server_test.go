@@ -243,6 +243,26 @@ func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
 	}
 }
 
+func TestReplayReportsADuplicateKeyWithoutItsValue(t *testing.T) {
+	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
+	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
+	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	source, _ := start(t, sourceDir)
+	wanted := gtid.MustParse(source.Query(t, `CREATE DATABASE d; USE d; CREATE TABLE t (card CHAR(9) PRIMARY KEY); INSERT t VALUES ('hunter2');
+		SET sql_log_bin = 0; DELETE FROM t; SET sql_log_bin = 1; INSERT t VALUES ('hunter2'); SELECT @@gtid_executed`))
+	source.Stop(t)
+
+	_, r := startTarget(t, targetDir)
+	err = run(t, r, wanted, readBinlogs(t, sourceDir)...)
+	uuid, _, _ := strings.Cut(wanted.String(), ":")
+	if want := "error 1062 in transaction " + uuid + ":4 on table d.t: Duplicate entry [redacted];"; err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %q", err, want)
+	}
+}
+
 func TestReplayAppliesAFinalTransactionWithoutACommitEvent(t *testing.T) {
 	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
 	must(t, err)

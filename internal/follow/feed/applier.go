@@ -6,6 +6,7 @@ import (
 	"context"
 	"slices"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -52,6 +53,7 @@ const failureGrace = 30 * time.Second
 
 // ApplierFailure keeps the applier's error while the instance recreates the channel for its next attempt.
 type ApplierFailure struct {
+	// message is the server's, and may have values of rows.
 	message string
 	// Number is that of the error, and Transaction is empty if it is unknown.
 	Number      int
@@ -72,7 +74,7 @@ func (f *ApplierFailure) Record(rows [][]string, applied gtid.Set, now time.Time
 	// The workers that wait for a failed one report 3030.
 	row := rows[max(0, slices.IndexFunc(rows, func(row []string) bool { return row[2] != "3030" }))]
 	f.Number, _ = strconv.Atoi(row[2]) // it is an integer column
-	f.message, f.applied, f.lastSeen = mysql.WithoutCredentials(row[0]), applied, now
+	f.message, f.applied, f.lastSeen = row[0], applied, now
 	f.Transaction, _ = gtid.Parse(row[1]) // empty if it is unknown
 }
 
@@ -85,5 +87,11 @@ func (f *ApplierFailure) ForgetIfPassed(applied gtid.Set, current time.Time) {
 
 // Cause returns the applier's error or "", and whether it has recurred for long enough to need the user.
 func (f *ApplierFailure) Cause() (message string, lasting bool) {
-	return f.message, f.lastSeen.Sub(f.firstSeen) >= failureGrace
+	return mysql.DescribeApplierError(f.Number, f.message), f.lastSeen.Sub(f.firstSeen) >= failureGrace
+}
+
+// Names reports whether the applier's error names a table.
+func (f *ApplierFailure) Names(name tables.Name) bool {
+	plain := name.Database + "." + name.Table
+	return strings.Contains(f.message, " "+plain+";") || strings.Contains(f.message, "'"+plain+"'")
 }

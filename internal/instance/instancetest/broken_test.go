@@ -53,7 +53,7 @@ func TestBrokenReplicaReportsConsistently(t *testing.T) {
 	before := time.Now()
 	c.exec("INSERT INTO t VALUES (1)")
 	broken := func(s *wire.Snapshot) bool {
-		return !s.GetServer().GetApplierRunning() && strings.Contains(s.GetServer().GetApplierError(), "failed executing")
+		return !s.GetServer().GetApplierRunning() && strings.Contains(s.GetServer().GetApplierError(), " in transaction ")
 	}
 	w.await("db-1", "its applier is broken", broken)
 	if took := time.Since(before); took < 5*time.Second {

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
 const (
@@ -191,7 +193,7 @@ func (r *reader) flush(ctx context.Context) error {
 func (c Copier) write(ctx context.Context, b *batch, packet int) error {
 	c.Throttle(ctx)
 	if err := RetryLocked(ctx, StallTimeout, func() error { return c.Target.insert(ctx, b, packet) }); err != nil {
-		return fmt.Errorf("write rows: %w", err)
+		return fmt.Errorf("write rows: %w", mysql.WithoutValues(err))
 	}
 	c.Progress(int64(b.bytes))
 	return nil

@@ -76,6 +76,19 @@ func TestCopiesAreExactOrNameTheirLimits(t *testing.T) {
 	t.Run("the checksum sees the types in JSON", p.seesTypes)
 	t.Run("a temporary table shows unused labels", p.findsUnusedLabels)
 	t.Run("a program keeps the bytes of its strings", p.keepsIntroducedStrings)
+	t.Run("an error shows no value", p.hidesValues)
+}
+
+func (p pair) hidesValues(t *testing.T) {
+	inSession(t, p.root, "CREATE TABLE original.cards (n CHAR(9) PRIMARY KEY); INSERT original.cards VALUES ('hunter2')")
+	inSession(t, p.target.DB, "CREATE DATABASE taken; CREATE TABLE taken.cards (n CHAR(9) PRIMARY KEY); INSERT taken.cards VALUES ('hunter2')")
+	table, err := Describe(t.Context(), p.reader, Name{"original", "cards"})
+	must(t, err)
+	copier := Copier{Target: p.target, Throttle: func(context.Context) {}, Progress: func(int64) {}, Limits: &Limits{}}
+	err = copier.CopyPart(t.Context(), Part{From: p.reader, Table: table, Writers: 1, Into: Name{"taken", "cards"}})
+	if !IsError(err, 1062) || strings.Contains(err.Error(), "hunter2") {
+		t.Errorf("got %v, want error 1062 without the value", err)
+	}
 }
 
 func (p pair) copyRows(t *testing.T, table Table, limits *Limits) {

@@ -10,6 +10,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/redact"
 )
 
 const (
@@ -61,7 +63,7 @@ func parseLog(log string) []logLine {
 
 func parseLine(text string) (logLine, bool) {
 	if !strings.HasPrefix(text, "{") { // the manager's last words, or a Go panic
-		return logLine{text: Redact(text), failure: true}, text != ""
+		return logLine{text: redact.Text(text), failure: true}, text != ""
 	}
 	var e logEntry
 	if json.Unmarshal([]byte(text), &e) != nil || !e.isShown() {
@@ -71,7 +73,7 @@ func parseLine(text string) (logLine, bool) {
 	head := strings.TrimSpace(e.Level + " " + cmp.Or(e.Logger, "manager") + " " + e.Code)
 	return logLine{
 		code:    e.Code,
-		text:    head + ": " + Redact(strings.Join(details, ": ")),
+		text:    head + ": " + redact.Text(strings.Join(details, ": ")),
 		failure: e.Level == levelError || e.How != "" || e.Logger == loggerMysqld && e.Code == "",
 	}, true
 }

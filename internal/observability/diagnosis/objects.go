@@ -11,6 +11,8 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
+
+	"github.com/keelson-dev/mysql-operator/internal/support/redact"
 )
 
 const maxEvents = 20
@@ -38,7 +40,7 @@ func describeState(s corev1.ContainerState) string {
 	case s.Running != nil:
 		return "running since " + s.Running.StartedAt.UTC().Format(time.RFC3339)
 	case s.Waiting != nil:
-		return strings.TrimSpace(fmt.Sprintf("waiting (%s) %s", s.Waiting.Reason, Redact(s.Waiting.Message)))
+		return strings.TrimSpace(fmt.Sprintf("waiting (%s) %s", s.Waiting.Reason, redact.Text(s.Waiting.Message)))
 	case s.Terminated != nil:
 		return fmt.Sprintf("exited with code %d (%s) at %s", s.Terminated.ExitCode, s.Terminated.Reason,
 			s.Terminated.FinishedAt.UTC().Format(time.RFC3339))
@@ -65,12 +67,12 @@ func summarizeEvents(events []corev1.Event) []Event {
 func eventMessage(e corev1.Event) string {
 	switch e.Reason {
 	case "Pulling", "Pulled", "FailedMount", "FailedAttachVolume", "FailedScheduling":
-		return strings.ToValidUTF8(e.Message[:min(len(e.Message), maxText)], "")
+		return strings.ToValidUTF8(e.Message[:min(len(e.Message), redact.MaxLength)], "")
 	case "Unhealthy", "ProbeWarning", "FailedPostStartHook", "FailedPreStopHook":
 		message, _, _ := strings.Cut(e.Message, ":")
-		return Redact(message)
+		return redact.Text(message)
 	}
-	return Redact(e.Message)
+	return redact.Text(e.Message)
 }
 
 func summarizePVC(pvc *corev1.PersistentVolumeClaim) *PVC {

@@ -13,6 +13,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/support/redact"
 )
 
 // FilePrefix begins the file name of every report. The names sort by time.
@@ -121,13 +122,13 @@ func Build(now time.Time, cluster *mysqlv1.MySQLCluster, instances []InstanceFac
 		Version: cluster.Spec.Version, Phase: status.Phase, Primary: status.Primary,
 	}
 	for _, c := range status.Conditions {
-		c.Message = Redact(c.Message)
+		c.Message = redact.Text(c.Message)
 		r.Conditions = append(r.Conditions, c)
 	}
 	for _, d := range status.Decisions {
 		decision := Decision{Time: d.Time.UTC(), Reason: d.Reason, Primary: d.Primary}
 		for _, fact := range d.Because {
-			decision.Because = append(decision.Because, Redact(fact))
+			decision.Because = append(decision.Because, redact.Text(fact))
 		}
 		r.Decisions = append(r.Decisions, decision)
 	}
@@ -145,7 +146,7 @@ func buildInstance(now time.Time, statuses []mysqlv1.InstanceStatus, facts Insta
 		PVC: summarizePVC(facts.PVC), Node: summarizeNode(facts.Node),
 	}
 	if at := slices.IndexFunc(statuses, func(s mysqlv1.InstanceStatus) bool { return s.Name == facts.Name }); at >= 0 {
-		i.Role, i.State, i.Why = statuses[at].Role, statuses[at].State, Redact(statuses[at].Why)
+		i.Role, i.State, i.Why = statuses[at].Role, statuses[at].State, redact.Text(statuses[at].Why)
 	}
 	i.Cause = probableCause(now, facts, i.Why, log)
 	return i

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"sync"
 	"sync/atomic"
 
@@ -66,13 +65,10 @@ func (s *stall) add(id binlog.GTID, objects ...tables.Name) {
 }
 
 // culprits returns the objects that the applier's message names, or else all of the transaction.
-func (s *stall) culprits(message string) (binlog.GTID, []tables.Name) {
+func (s *stall) culprits(f feed.ApplierFailure) (binlog.GTID, []tables.Name) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	named := slices.DeleteFunc(slices.Clone(s.objects), func(name tables.Name) bool {
-		plain := name.Database + "." + name.Table
-		return !strings.Contains(message, " "+plain+";") && !strings.Contains(message, "'"+plain+"'")
-	})
+	named := slices.DeleteFunc(slices.Clone(s.objects), func(name tables.Name) bool { return !f.Names(name) })
 	if len(named) > 0 {
 		return s.sent, named
 	}
@@ -84,8 +80,7 @@ func (v *verifier) watchApplier(ctx context.Context) {
 	var handled string
 	for backoff.Sleep(ctx, observeInterval) {
 		f := v.stream.applierFailure()
-		message, _ := f.Cause()
-		id, objects := v.stream.stall.culprits(message)
+		id, objects := v.stream.stall.culprits(f)
 		if !isCertain(f) || isAboutResources(f) || !binlog.NewGTIDs(f.Transaction).Contains(id) || v.isPaused() {
 			continue
 		}
@@ -128,18 +123,10 @@ func (s *stream) await(ctx context.Context, want gtid.Set) error {
 		}
 		if f := s.applierFailure(); isCertain(f) && !want.Subtract(has).Intersect(f.Transaction).IsEmpty() {
 			message, _ := f.Cause()
-			return repair.RefusedError{Cause: fmt.Sprintf("the cluster refuses it with error %d (%s); change the definition or spec.mysql.config, and %s",
-				f.Number, serverText(message), remedyVerify)}
+			return repair.RefusedError{Cause: fmt.Sprintf("the cluster refuses it (%s); change the definition or spec.mysql.config, and %s", message, remedyVerify)}
 		}
 		if !backoff.Sleep(ctx, applyInterval) {
 			return cmp.Or(err, errors.New("the primary has not applied the latest transactions"))
 		}
 	}
-}
-
-// serverText removes the position and the statement, which may have rows, from an error of the applier.
-func serverText(message string) string {
-	message, _, _ = strings.Cut(message, "' on query. ")
-	_, text, _ := strings.Cut(message, "Error '")
-	return cmp.Or(text, message)
 }

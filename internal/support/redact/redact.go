@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package diagnosis
+package redact
 
 import (
 	"regexp"
@@ -9,9 +9,10 @@ import (
 )
 
 const (
-	// Redacted replaces the rest of a message.
-	Redacted = "[redacted]"
-	maxText  = 500
+	// Mark replaces the rest of a message.
+	Mark = "[redacted]"
+	// MaxLength is how many bytes of a message are kept.
+	MaxLength = 500
 )
 
 var (
@@ -28,11 +29,11 @@ var (
 		`\bupdate\s+\S+\s+set\b|\bvalues\s*\(|\bcall\s+\S+\(|\bset\s+\S+\s*=|\bwhere\s+\S+\s*[=<>]`)
 )
 
-// Redact returns the first line of a message up to the first place where data may follow. It does not try to find where
+// Text returns the first line of a message up to the first place where data may follow. It does not try to find where
 // the data ends: mysqld truncates values and does not escape the quotes in them.
-func Redact(text string) string {
+func Text(text string) string {
 	text = strings.TrimSpace(text)
-	end := min(len(text), maxText)
+	end := min(len(text), MaxLength)
 	if at := strings.IndexFunc(text, func(r rune) bool { return unicode.IsControl(r) && r != '\t' }); at >= 0 {
 		end = min(end, at)
 	}
@@ -46,5 +47,5 @@ func Redact(text string) string {
 	if end == len(text) {
 		return text
 	}
-	return strings.ToValidUTF8(text[:end], "") + Redacted
+	return strings.ToValidUTF8(text[:end], "") + Mark
 }
