@@ -62,6 +62,11 @@ const (
 	//   - False: the instances are loading it (CertificateLoading), the Secret is missing or unusable
 	//     (CertificateRejected), or a pod has to be restarted first (CertificateNeedsRestart).
 	ConditionServerCertificateReady ConditionType = "ServerCertificateReady"
+	// ConditionNetworkRestricted indicates whether the operator's NetworkPolicies respect yours. It is absent unless
+	// another ingress policy selects the instances, and does not affect Ready.
+	//   - True: they admit only the peers of spec.networkPolicy, the tenants and the operator's pods. Reason OtherPolicy.
+	//   - False: they admit all sources to MySQL. Reason OpenToAllSources.
+	ConditionNetworkRestricted ConditionType = "NetworkRestricted"
 	// ConditionPaused indicates whether reconciliation is paused.
 	//   - True: the annotation mysql.keelson.dev/paused is "true". Reason PausedByUser.
 	//   - False: the operator is reconciling the cluster. Reason NotPaused.
@@ -180,6 +185,12 @@ const (
 	ReasonExpiring Reason = "Expiring"
 	// ReasonCertificateInvalid means that the CA Secret is unusable. Delete it to have a new CA created.
 	ReasonCertificateInvalid Reason = "Invalid"
+	// ReasonOtherPolicy means that a NetworkPolicy of yours selects the instances. Admit clients and scrapers in such a
+	// policy, or in spec.networkPolicy.
+	ReasonOtherPolicy Reason = "OtherPolicy"
+	// ReasonOpenToAllSources means that a cluster from before release 0.6.0 keeps MySQL open to all sources, in spite of
+	// your NetworkPolicy, so that no application is cut off. Set spec.networkPolicy.clients.
+	ReasonOpenToAllSources Reason = "OpenToAllSources"
 	// ReasonCertificateServed means that all running instances present the certificate of spec.tls.secretRef.
 	ReasonCertificateServed Reason = "CertificateServed"
 	// ReasonCertificateLoading means that the instances are loading the certificate of spec.tls.secretRef, which takes a

@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b784fff86a0cd705837f0fe241fda7ab2f88d9eb4873f2328cc120c91c05c64
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a13676789bb40ddf8757fa1abcf10ba119a1d47bfea077a611f56e6713a5a074
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6705,7 +6705,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:2b784fff86a0cd705837f0fe241fda7ab2f88d9eb4873f2328cc120c91c05c64
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a13676789bb40ddf8757fa1abcf10ba119a1d47bfea077a611f56e6713a5a074
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

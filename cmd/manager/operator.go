@@ -12,6 +12,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	networkingv1 "k8s.io/api/networking/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
@@ -73,7 +74,7 @@ func newScheme() (*runtime.Scheme, error) {
 }
 
 // cacheOptions limits the cache to the watched namespaces and to labeled objects, so that memory does not grow with
-// unrelated Secrets or pods. The operator's own kinds and Nodes are cached without a label.
+// unrelated Secrets or pods. The operator's own kinds, NetworkPolicies and Nodes are cached without a label.
 func cacheOptions(namespaces []string) (cache.Options, error) {
 	ours, err := labels.NewRequirement(naming.LabelCluster, selection.Exists, nil)
 	if err != nil {
@@ -94,6 +95,7 @@ func cacheOptions(namespaces []string) (cache.Options, error) {
 			&mysqlv1.MySQLUser{}:           {Label: labels.Everything()},
 			&mysqlv1.MySQLRestore{}:        {Label: labels.Everything()},
 			&mysqlv1.MySQLTableRestore{}:   {Label: labels.Everything()},
+			&networkingv1.NetworkPolicy{}:  {Label: labels.Everything()},
 			&batchv1.Job{}:                 {Label: tasks},
 			&corev1.Node{}:                 {Label: labels.Everything(), Transform: mysqlcluster.TrimNode},
 		},

@@ -28,7 +28,7 @@ func WithoutCredentials(message string) string {
 	return message[:at[0]] + " (the statement is not shown, because it may contain a credential)"
 }
 
-// WithoutValues removes what may be a value of a row from the server's answer to a statement. It changes and returns err.
+// WithoutValues removes what may be a value of a row from the server's answer. It changes and returns err.
 func WithoutValues(err error) error {
 	if answer, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		answer.Message = withoutValues(int(answer.Number), answer.Message)

@@ -36,9 +36,6 @@ func TestClusterRunsInALockedDownNamespace(t *testing.T) {
 	c := manifest(t, ns, "two_instances")
 	c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil,
 		`{"containers":[{"name":"shipper","image":%q,"command":["sh","-c","trap exit TERM; sleep infinity & wait"]}]}`, env.Image())}}
-	c.Spec.NetworkPolicy.Clients = []networkingv1.NetworkPolicyPeer{
-		{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"access": "mysql"}}},
-	}
 	c.Spec.InheritedMetadata.Labels = map[string]string{"cost-centre": "42"}
 	must(t, env.Create(t.Context(), c))
 	eventually(t, 2*time.Minute, func() error {
@@ -57,14 +54,22 @@ func TestClusterRunsInALockedDownNamespace(t *testing.T) {
 	must(t, err)
 
 	a := application(t, c)
+	checkRefused(t, a)
+	changed := now.DeepCopy()
+	changed.Spec.NetworkPolicy.Clients = []networkingv1.NetworkPolicyPeer{
+		{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"access": "mysql"}}},
+	}
+	must(t, env.Patch(t.Context(), changed, client.MergeFrom(now)))
 	checkOnlyClientsConnect(t, a)
 
-	changed := now.DeepCopy()
+	now, changed = changed, changed.DeepCopy()
 	changed.Spec.Services.RW.Type = corev1.ServiceTypeNodePort
 	changed.Spec.TLS.ExtraDNSNames = []string{"db.example.com"}
 	changed.Spec.InheritedMetadata.Labels = map[string]string{"team": "shop"}
 	// Traffic through a node port has a node's address as its source.
-	changed.Spec.NetworkPolicy.Clients = nil
+	changed.Spec.NetworkPolicy.Clients = []networkingv1.NetworkPolicyPeer{
+		{IPBlock: &networkingv1.IPBlock{CIDR: "0.0.0.0/0"}}, {IPBlock: &networkingv1.IPBlock{CIDR: "::/0"}},
+	}
 	must(t, env.Patch(t.Context(), changed, client.MergeFrom(now)))
 	checkNodePortVerifies(t, c, before[now.Status.Primary].Status.HostIP)
 
@@ -96,6 +101,11 @@ func checkOnlyClientsConnect(t *testing.T, a app) {
 	label("mysql")
 	a.isServed(t)
 	label("none")
+	checkRefused(t, a)
+}
+
+func checkRefused(t *testing.T, a app) {
+	t.Helper()
 	eventually(t, time.Minute, func() error {
 		out, err := a.sql(t.Context(), naming.ServiceRW(a.cluster), "SELECT 1")
 		if err != nil && strings.Contains(err.Error(), "ERROR 2003") {

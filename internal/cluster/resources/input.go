@@ -46,6 +46,8 @@ type Input struct {
 	Replicas *int32
 	// BlockEviction is true if an eviction could delete data that the other instances do not have.
 	BlockEviction bool
+	// Exposure is needed only for the NetworkPolicy.
+	Exposure Exposure
 }
 
 // Image returns the MySQL image of a cluster.

@@ -31,6 +31,14 @@ func Inherited(cluster *mysqlv1.MySQLCluster) Metadata {
 	return m
 }
 
+// Beneath returns the labels of an object that has its own and the inherited ones.
+func (m Metadata) Beneath(own map[string]string) map[string]string {
+	all := map[string]string{}
+	maps.Copy(all, m.labels)
+	maps.Copy(all, own)
+	return all
+}
+
 func validLabels(given map[string]string) map[string]string {
 	valid := maps.Clone(given)
 	maps.DeleteFunc(valid, func(key, value string) bool {

@@ -3,6 +3,7 @@
 package resources
 
 import (
+	"errors"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -26,15 +27,21 @@ func WantsNetworkPolicies(cluster *mysqlv1.MySQLCluster) bool {
 }
 
 // NetworkPolicy opens the MySQL and metrics ports to the peers in spec.networkPolicy, and the manager port to the
-// cluster's pods, its backup pods and the operator. By default MySQL is unrestricted, because accounts and TLS protect
-// it and the operator does not know the clients. The probe port needs no rule, because policies do not apply to traffic
+// cluster's pods, its backup pods and the operator. Unless another policy restricts it, MySQL is open by default,
+// because accounts and TLS protect it and the operator does not know the clients.
+//
+// The probe port needs no rule, because policies do not apply to traffic
 // from the pod's own node.
 func NetworkPolicy(in Input) (*networkingv1ac.NetworkPolicyApplyConfiguration, error) {
-	public, err := publicRules(in.Cluster)
+	public, err := publicRules(in.Cluster, in.Exposure)
 	if err != nil {
 		return nil, err
 	}
-	return Inherit(in.Cluster, networkingv1ac.NetworkPolicy(naming.NetworkPolicy(in.Cluster.Name), in.Cluster.Namespace)).
+	policy := Inherit(in.Cluster, networkingv1ac.NetworkPolicy(naming.NetworkPolicy(in.Cluster.Name), in.Cluster.Namespace))
+	if !in.Exposure.KeepsMySQLOpen {
+		policy.WithAnnotations(map[string]string{naming.AnnotationYields: "true"})
+	}
+	return policy.
 		WithLabels(Labels(in.Cluster)).
 		WithOwnerReferences(Owner(in.Cluster)).
 		WithSpec(networkingv1ac.NetworkPolicySpec().
@@ -48,43 +55,33 @@ type (
 	policyPeer  = networkingv1ac.NetworkPolicyPeerApplyConfiguration
 )
 
-// Clients returns the peers that may connect to MySQL, or nil if all may.
-func Clients(cluster *mysqlv1.MySQLCluster) []networkingv1.NetworkPolicyPeer {
-	clients := slices.Clone(cluster.Spec.NetworkPolicy.Clients)
-	if len(clients) == 0 {
-		return nil
+// Rules returns the rule that admits the sources to some ports, or none. A rule without peers would admit every source.
+func (s Sources) Rules(ports ...int32) ([]*ingressRule, error) {
+	peers, err := convert[[]*policyPeer](s.Peers)
+	if err != nil || !s.All && len(s.Peers) == 0 {
+		return nil, err
 	}
-	// The cluster's own namespace is no tenant, and stays limited to the given peers even if a selector matches it.
-	others := metav1.LabelSelectorRequirement{Key: labelNamespaceName, Operator: metav1.LabelSelectorOpNotIn, Values: []string{cluster.Namespace}}
-	for _, entry := range cluster.Spec.AllowedNamespaces {
-		if selector := entry.Selector.DeepCopy(); selector != nil {
-			selector.MatchExpressions = append(selector.MatchExpressions, others)
-			clients = append(clients, networkingv1.NetworkPolicyPeer{NamespaceSelector: selector})
-		}
+	rule := networkingv1ac.NetworkPolicyIngressRule().WithFrom(*peers...)
+	for _, port := range ports {
+		rule.WithPorts(policyPort(port))
 	}
-	return clients
+	return []*ingressRule{rule}, nil
 }
 
-// publicRules returns the rules for the MySQL and metrics ports. A rule without peers admits every source.
-func publicRules(cluster *mysqlv1.MySQLCluster) ([]*ingressRule, error) {
-	given := cluster.Spec.NetworkPolicy
-	if len(given.Clients)+len(given.Metrics) == 0 {
-		return []*ingressRule{allow(naming.PortMySQL).WithPorts(policyPort(naming.PortMetrics))}, nil
+// publicRules returns the rules for the MySQL and metrics ports.
+func publicRules(cluster *mysqlv1.MySQLCluster, exposure Exposure) ([]*ingressRule, error) {
+	clients, scrapers := exposure.Clients(cluster), exposure.Scrapers(cluster)
+	if clients.All && scrapers.All {
+		return clients.Rules(naming.PortMySQL, naming.PortMetrics)
 	}
-	clients, err := convert[[]*policyPeer](Clients(cluster))
-	if err != nil {
-		return nil, err
+	if !clients.All { // replication, clones and backups use the MySQL port too
+		for _, own := range []map[string]string{Selector(cluster), {naming.LabelBackupOf: cluster.Name}} {
+			clients.Peers = append(clients.Peers, networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: own}})
+		}
 	}
-	scrapers, err := convert[[]*policyPeer](given.Metrics)
-	if err != nil {
-		return nil, err
-	}
-	mysql := allow(naming.PortMySQL).WithFrom(*clients...)
-	if len(given.Clients) > 0 {
-		// Replication, clones and backups use the MySQL port too.
-		mysql.WithFrom(instancePeer(cluster), backupPeer(cluster))
-	}
-	return []*ingressRule{mysql, allow(naming.PortMetrics).WithFrom(*scrapers...)}, nil
+	mysql, badClients := clients.Rules(naming.PortMySQL)
+	metrics, badScrapers := scrapers.Rules(naming.PortMetrics)
+	return slices.Concat(mysql, metrics), errors.Join(badClients, badScrapers)
 }
 
 func managerRule(in Input) *ingressRule {

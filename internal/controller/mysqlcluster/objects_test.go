@@ -21,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/labels"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -230,6 +231,51 @@ func admittedPorts(e *env, policy *networkingv1.NetworkPolicy, pod labels.Set) [
 		}
 	}
 	return ports
+}
+
+func TestNetworkPolicyOpensNothingThatAnotherOneRestricts(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 1)
+	expect := func(what string, reason mysqlv1.Reason, want ...int) {
+		t.Helper()
+		e.mustSettle()
+		policy := fetch(e, "c", &networkingv1.NetworkPolicy{})
+		if got := admittedPorts(e, policy, labels.Set{"app": "other"}); !slices.Equal(got, want) {
+			t.Errorf("%s: any pod reaches %v, want %v", what, got, want)
+		}
+		if got := admittedPorts(e, policy, labels.Set{naming.LabelBackupOf: "c"}); !slices.Contains(got, naming.PortMySQL) {
+			t.Errorf("%s: a backup pod reaches only %v", what, got)
+		}
+		got := meta.FindStatusCondition(fetch(e, "c", &mysqlv1.MySQLCluster{}).Status.Conditions, string(mysqlv1.ConditionNetworkRestricted))
+		if ptr.Deref(got, metav1.Condition{}).Reason != string(reason) {
+			t.Errorf("%s: the condition is %+v, want the reason %q", what, got, reason)
+		}
+	}
+	policy := func(name string, kind networkingv1.PolicyType, pods map[string]string) *networkingv1.NetworkPolicy {
+		p := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name}}
+		p.Spec.PolicyTypes, p.Spec.PodSelector.MatchLabels = []networkingv1.PolicyType{kind}, pods
+		e.create(p)
+		return p
+	}
+	policy("egress", networkingv1.PolicyTypeEgress, nil)
+	policy("web", networkingv1.PolicyTypeIngress, map[string]string{"app": "web"})
+	expect("unrelated policies", "", naming.PortMySQL, naming.PortMetrics)
+	one := policy("one", networkingv1.PolicyTypeIngress, map[string]string{naming.LabelRole: naming.RolePrimary})
+	expect("a policy for the primary", mysqlv1.ReasonOtherPolicy)
+	e.must(e.api.Delete(t.Context(), one))
+	expect("without it", "", naming.PortMySQL, naming.PortMetrics)
+
+	earlier := fetch(e, "c", &networkingv1.NetworkPolicy{})
+	earlier.Annotations = nil // as release 0.5.0 wrote it
+	e.must(e.api.Update(t.Context(), earlier))
+	policy("deny", networkingv1.PolicyTypeIngress, nil)
+	expect("an existing cluster", mysqlv1.ReasonOpenToAllSources, naming.PortMySQL)
+	e.editAndSettle(func(s *mysqlv1.MySQLClusterSpec) {
+		s.NetworkPolicy.Clients = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "shop"}}}}
+	})
+	expect("with clients", mysqlv1.ReasonOtherPolicy)
+	e.editAndSettle(func(s *mysqlv1.MySQLClusterSpec) { s.NetworkPolicy.Clients = nil })
+	expect("without clients again", mysqlv1.ReasonOtherPolicy)
 }
 
 func TestNetworkPolicyCanBeNarrowedAndDisabled(t *testing.T) {

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +14,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/labels"
 	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -75,11 +77,24 @@ func (r *Reconciler) reconcilePolicies(ctx context.Context, s *scope) kube.Outco
 
 func (r *Reconciler) reconcileNetworkPolicy(ctx context.Context, s *scope) error {
 	if !resources.WantsNetworkPolicies(s.cluster) {
+		s.found.exposure = &resources.Exposure{}
 		return kube.DeleteOwned(ctx, r.Client, s.cluster, naming.NetworkPolicy(s.cluster.Name), &networkingv1.NetworkPolicy{})
 	}
+	existing, err := kube.ListNetworkPolicies(ctx, r.Client, s.cluster.Namespace)
+	if err != nil {
+		return err
+	}
+	var pods []labels.Set
+	for _, pod := range slices.Concat(slices.Collect(maps.Values(s.pods)), slices.Collect(maps.Values(s.readPods))) {
+		pods = append(pods, pod.Labels)
+	}
+	s.in.Exposure = resources.ExposureOf(s.cluster, existing, pods)
 	want, err := resources.NetworkPolicy(s.in)
-	if err == nil {
-		_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.NetworkPolicies(), want)
+	if err != nil {
+		return err
+	}
+	if _, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.NetworkPolicies(), want); err == nil {
+		s.found.exposure = new(s.in.Exposure)
 	}
 	return err
 }

@@ -76,7 +76,8 @@ type found struct {
 	fastPath      bool           // the reconcile skipped everything except HA
 	yielded       bool           // with fastPath: it stopped writing child objects because a cluster became urgent
 
-	refusedPods map[string]string // why the API server refuses the pod, by instance
+	exposure    *resources.Exposure // nil unless the NetworkPolicy was written
+	refusedPods map[string]string   // why the API server refuses the pod, by instance
 }
 
 // state returns the part of the scope that other controllers observe too. Steps replace s.cluster, so do not keep it.

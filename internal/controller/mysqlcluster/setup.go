@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/lanes"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
@@ -55,6 +56,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 	for _, kind := range watched() {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
+	b = b.Watches(&networkingv1.NetworkPolicy{}, kube.ToClustersOfNamespace(mgr.GetClient(), resources.IsOwnPolicy), builder.WithPredicates(kube.Changed()))
 	b = b.Watches(&corev1.Node{}, r.toClustersOn(), builder.WithPredicates(nodeChanged()))
 	b = b.Watches(&corev1.Pod{}, expediteFailingPrimary())
 	b = b.WatchesRawSource(r.forwardChanges(leader.Of(mgr)))

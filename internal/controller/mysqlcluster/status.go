@@ -54,6 +54,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	for _, c := range list {
 		out.Conditions = kube.SetCondition(out.Conditions, c, s.cluster.Generation, s.now)
 	}
+	out.Conditions = withExposure(out.Conditions, s)
 	if s.awaitsCheck() {
 		return withoutInstances(out)
 	}

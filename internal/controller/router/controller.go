@@ -68,6 +68,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	} {
 		b = b.Owns(kind, builder.WithPredicates(kube.Changed()))
 	}
+	b = b.Watches(&networkingv1.NetworkPolicy{}, kube.ToClustersOfNamespace(mgr.GetClient(), resources.IsOwnPolicy), builder.WithPredicates(kube.Changed()))
 	leader.Of(mgr).OnChange(r.delivered.Clear) // another leader may have sent another selection
 	options := controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}
 	return leader.Complete(mgr, b, options, r)
@@ -115,7 +116,7 @@ func (r *Reconciler) reconcileRouter(ctx context.Context, cluster *mysqlv1.MySQL
 		return ctrl.Result{}, err
 	}
 	if mayChange(cluster) {
-		f.failed = r.applyObjects(ctx, cluster, f.deployment)
+		f.failed = r.applyObjects(ctx, cluster, f.deployment, pods.Items)
 	}
 	if err := errors.Join(f.failed, r.report(ctx, cluster, new(f.condition()))); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to reconcile the router")

@@ -46,13 +46,13 @@ func (r *Reconciler) findDeployment(ctx context.Context, c *mysqlv1.MySQLCluster
 
 // applyObjects stops at the first failure before the Deployment. Its pods would otherwise start with an outdated
 // configuration, or admit clients that spec.networkPolicy excludes.
-func (r *Reconciler) applyObjects(ctx context.Context, c *mysqlv1.MySQLCluster, live *appsv1.Deployment) error {
+func (r *Reconciler) applyObjects(ctx context.Context, c *mysqlv1.MySQLCluster, live *appsv1.Deployment, instances []corev1.Pod) error {
 	in := resources.Input{Cluster: c, Platform: r.Platform}
 	config, err := build.Config(in)
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(r.applyNetworkPolicies(ctx, c), apply(ctx, r.Client, kube.ConfigMaps(), build.ConfigMap(c, config))); err != nil {
+	if err := errors.Join(r.applyNetworkPolicies(ctx, c, instances), apply(ctx, r.Client, kube.ConfigMaps(), build.ConfigMap(c, config))); err != nil {
 		return err
 	}
 	if err := r.applyDeployment(ctx, in, config, live); err != nil {
@@ -111,11 +111,15 @@ func (r *Reconciler) applyAutoscaler(ctx context.Context, c *mysqlv1.MySQLCluste
 	return apply(ctx, r.Client, kind, build.Autoscaler(c))
 }
 
-func (r *Reconciler) applyNetworkPolicies(ctx context.Context, c *mysqlv1.MySQLCluster) error {
+func (r *Reconciler) applyNetworkPolicies(ctx context.Context, c *mysqlv1.MySQLCluster, instances []corev1.Pod) error {
 	if !resources.WantsNetworkPolicies(c) {
 		return r.removeNetworkPolicies(ctx, c)
 	}
-	policies, err := build.NetworkPolicies(c)
+	existing, err := kube.ListNetworkPolicies(ctx, r.Client, c.Namespace)
+	if err != nil {
+		return err
+	}
+	policies, err := build.NetworkPolicies(c, existing, instances)
 	for _, policy := range policies {
 		err = errors.Join(err, apply(ctx, r.Client, kube.NetworkPolicies(), policy))
 	}

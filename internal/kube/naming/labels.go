@@ -46,6 +46,8 @@ const (
 	AnnotationApplication = Group + "/application"
 	// AnnotationAppliedRestores keeps status.appliedRestores on the internal Secret, which is retained with the PVCs.
 	AnnotationAppliedRestores = Group + "/applied-restores"
+	// AnnotationYields marks a NetworkPolicy that admits all sources only while no other policy selects its pods.
+	AnnotationYields = Group + "/yields"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
 	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).

@@ -19,3 +19,10 @@ spec:
   podSelector: {matchExpressions: [{key: mysql.keelson.dev/backup-of, operator: Exists}]}
   policyTypes: [Egress]
   egress: [{ports: [{port: 7070}, {port: 7306}]}]
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {name: clients-and-scrapers}
+spec:
+  podSelector: {matchLabels: {app.kubernetes.io/managed-by: keelson-mysql-operator}}
+  ingress: [{ports: [{port: 3306}, {port: 3307}, {port: 9104}]}]

@@ -1386,7 +1386,7 @@ spec:
                   clients:
                     description: |-
                       clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
-                      unset, all may. The pods of allowedNamespaces always may.
+                      unset, all may, unless another ingress policy selects the instances. The pods of allowedNamespaces always may.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of
@@ -1529,8 +1529,9 @@ spec:
                       is true. With false, it deletes them.
                     type: boolean
                   metrics:
-                    description: metrics lists the peers that may scrape the instances'
-                      metrics (port 9104). If it is unset, all may.
+                    description: |-
+                      metrics lists the peers that may scrape the instances' metrics (port 9104). If it is unset, all may, unless another
+                      ingress policy selects the instances.
                     items:
                       description: |-
                         NetworkPolicyPeer describes a peer to allow traffic to/from. Only certain combinations of

@@ -4,10 +4,12 @@ package router
 
 import (
 	"errors"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	"k8s.io/apimachinery/pkg/util/intstr"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"k8s.io/apimachinery/pkg/labels"
 	networkingv1ac "k8s.io/client-go/applyconfigurations/networking/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -18,38 +20,34 @@ import (
 type (
 	policy = networkingv1ac.NetworkPolicyApplyConfiguration
 	rule   = networkingv1ac.NetworkPolicyIngressRuleApplyConfiguration
-	peers  = []*networkingv1ac.NetworkPolicyPeerApplyConfiguration
 )
 
-// NetworkPolicies returns two policies. The first applies spec.networkPolicy to the router pods, through which any
-// client could otherwise reach the instances. The second admits those pods to the instances.
-func NetworkPolicies(c *mysqlv1.MySQLCluster) ([]*networkingv1ac.NetworkPolicyApplyConfiguration, error) {
-	clients, badClients := convert[peers](resources.Clients(c))
-	scrapers, badScrapers := convert[peers](c.Spec.NetworkPolicy.Metrics)
-	if err := errors.Join(badClients, badScrapers); err != nil {
+// NetworkPolicies returns two policies. The first restricts the router pods as the instances are restricted, because
+// any client could otherwise reach the instances through them. The second admits those pods to the instances. existing
+// are the policies of the namespace.
+func NetworkPolicies(c *mysqlv1.MySQLCluster, existing []networkingv1.NetworkPolicy, instances []corev1.Pod) ([]*policy, error) {
+	pods := []labels.Set{resources.Inherited(c).Beneath(podLabels(c))}
+	for i := range instances {
+		pods = append(pods, instances[i].Labels)
+	}
+	exposure := resources.ExposureOf(c, existing, pods)
+	routers := resources.Sources{Peers: []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: Selector(c)}}}}
+	clients, badClients := exposure.Clients(c).Rules(naming.PortRouterWrites, naming.PortRouterReads)
+	scrapers, badScrapers := exposure.Scrapers(c).Rules(naming.PortMetrics)
+	access, badAccess := routers.Rules(naming.PortMySQL, naming.PortProbes)
+	if err := errors.Join(badClients, badScrapers, badAccess); err != nil {
 		return nil, err
 	}
-	routers := peers{networkingv1ac.NetworkPolicyPeer().WithPodSelector(labelSelector(Selector(c)))}
 	return []*policy{
-		ingress(c, naming.RouterPolicy(c.Name), Selector(c),
-			allow(clients, naming.PortRouterWrites, naming.PortRouterReads), allow(scrapers, naming.PortMetrics)),
-		ingress(c, naming.RouterAccessPolicy(c.Name), resources.Selector(c), allow(routers, naming.PortMySQL, naming.PortProbes)),
+		ingress(c, naming.RouterPolicy(c.Name), Selector(c), slices.Concat(clients, scrapers)),
+		ingress(c, naming.RouterAccessPolicy(c.Name), resources.Selector(c), access),
 	}, nil
 }
 
-func ingress(c *mysqlv1.MySQLCluster, name string, pods map[string]string, rules ...*rule) *policy {
+func ingress(c *mysqlv1.MySQLCluster, name string, pods map[string]string, rules []*rule) *policy {
 	return owned(c, networkingv1ac.NetworkPolicy(name, c.Namespace)).
 		WithSpec(networkingv1ac.NetworkPolicySpec().
 			WithPodSelector(labelSelector(pods)).
 			WithPolicyTypes(networkingv1.PolicyTypeIngress).
 			WithIngress(rules...))
-}
-
-// allow admits every source if from is empty.
-func allow(from peers, ports ...int32) *rule {
-	r := networkingv1ac.NetworkPolicyIngressRule().WithFrom(from...)
-	for _, port := range ports {
-		r.WithPorts(networkingv1ac.NetworkPolicyPort().WithProtocol(corev1.ProtocolTCP).WithPort(intstr.FromInt32(port)))
-	}
-	return r
 }

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	networkingv1 "k8s.io/api/networking/v1"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/yaml"
 
@@ -41,7 +42,7 @@ func manifests(in resources.Input) []byte {
 	if c.Spec.Router.MaxReplicas != nil {
 		objects = append(objects, Autoscaler(c))
 	}
-	for _, p := range must(NetworkPolicies(c)) {
+	for _, p := range must(NetworkPolicies(c, nil, nil)) {
 		objects = append(objects, p)
 	}
 	documents := make([][]byte, 0, len(objects))
@@ -49,6 +50,17 @@ func manifests(in resources.Input) []byte {
 		documents = append(documents, must(yaml.Marshal(o)))
 	}
 	return bytes.Join(documents, []byte("---\n"))
+}
+
+func TestRouterIsClosedByAPolicyForItOrForTheInstances(t *testing.T) {
+	c := input(t, `router: {}`).Cluster
+	for _, pods := range []map[string]string{Selector(c), resources.Selector(c)} {
+		var other networkingv1.NetworkPolicy
+		other.Spec.PodSelector.MatchLabels, other.Spec.PolicyTypes = pods, []networkingv1.PolicyType{networkingv1.PolicyTypeIngress}
+		if rules := must(NetworkPolicies(c, []networkingv1.NetworkPolicy{other}, nil))[0].Spec.Ingress; len(rules) > 0 {
+			t.Errorf("with a policy for %v, the router has the rules %s", pods, must(yaml.Marshal(rules)))
+		}
+	}
 }
 
 func TestObjectsMatchTheGoldenFiles(t *testing.T) {

@@ -432,6 +432,8 @@ metadata:
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
+  annotations:
+    mysql.keelson.dev/yields: "true"
   labels:
     app.kubernetes.io/component: database
     app.kubernetes.io/managed-by: keelson-mysql-operator

@@ -18,9 +18,10 @@ type NetworkPolicySpecApplyConfiguration struct {
 	// is true. With false, it deletes them.
 	Enabled *bool `json:"enabled,omitempty"`
 	// clients lists the peers that may connect to MySQL (port 3306), as in the from field of a NetworkPolicy. If it is
-	// unset, all may. The pods of allowedNamespaces always may.
+	// unset, all may, unless another ingress policy selects the instances. The pods of allowedNamespaces always may.
 	Clients []networkingv1.NetworkPolicyPeer `json:"clients,omitempty"`
-	// metrics lists the peers that may scrape the instances' metrics (port 9104). If it is unset, all may.
+	// metrics lists the peers that may scrape the instances' metrics (port 9104). If it is unset, all may, unless another
+	// ingress policy selects the instances.
 	Metrics []networkingv1.NetworkPolicyPeer `json:"metrics,omitempty"`
 }
 
