@@ -66,6 +66,17 @@ func validateInherited(m mysqlv1.InheritedMetadata, path *field.Path) field.Erro
 	)
 }
 
+// validateTrackingLabel refuses to pass on the label by which a tool may track the cluster itself.
+func validateTrackingLabel(c *mysqlv1.MySQLCluster) field.ErrorList {
+	value := c.Spec.InheritedMetadata.Labels[naming.LabelAppInstance]
+	if value == "" || value != c.Labels[naming.LabelAppInstance] {
+		return nil
+	}
+	return field.ErrorList{field.Invalid(field.NewPath("spec", "inheritedMetadata", "labels").Key(naming.LabelAppInstance), value,
+		"a tool that tracks the cluster by this label, such as Argo CD, would take the PVCs and Secrets for objects that were removed "+
+			"from Git; remove the label here, or move it to podTemplate.labels")}
+}
+
 func validateAnnotations(annotations map[string]string, path *field.Path) field.ErrorList {
 	return slices.Concat(
 		validateKeys(annotations, path, messageAnnotations, naming.IsOperatorKey),

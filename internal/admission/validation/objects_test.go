@@ -3,8 +3,11 @@
 package validation
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
+	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/yaml"
 )
 
@@ -82,5 +85,22 @@ podTemplate: {labels: {app.kubernetes.io/part-of: shop, app.kubernetes.io/versio
 `)(&c.Spec)
 	if errs := ValidateCreate(c); len(errs) > 0 {
 		t.Error(errs.ToAggregate())
+	}
+}
+
+func TestLabelThatTracksTheClusterIsNotInherited(t *testing.T) {
+	t.Parallel()
+	old, c := valid(), valid()
+	c.Labels = map[string]string{"app.kubernetes.io/instance": "shop"}
+	c.Spec.InheritedMetadata.Labels = c.Labels
+	for _, errs := range []field.ErrorList{ValidateCreate(c), ValidateUpdate(old, c)} {
+		if len(errs) != 1 || !strings.Contains(errs[0].Detail, "podTemplate.labels") {
+			t.Errorf("got %v, want a refusal with the remedy", errs)
+		}
+	}
+	changed := c.DeepCopy()
+	changed.Spec.DeletionProtection = true
+	if errs := slices.Concat(Validate(c), ValidateUpdate(c, changed)); len(errs) > 0 {
+		t.Errorf("a stored cluster gets %v", errs)
 	}
 }

@@ -41,7 +41,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 
 // ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
-	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec),
+	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec), validateTrackingLabel(c),
 		validateDefaultZone(&c.Spec.MySQL, field.NewPath("spec", "mysql")))
 }
 
@@ -86,6 +86,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
 		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),
+		Introduced(validateTrackingLabel(old), validateTrackingLabel(updated)),
 		validateVersionChange(old, updated, field.NewPath("spec")),
 		validateTransition(&old.Spec, &updated.Spec, field.NewPath("spec")),
 	)

@@ -33,10 +33,7 @@ func Inherited(cluster *mysqlv1.MySQLCluster) Metadata {
 
 // Beneath returns the labels of an object that has its own and the inherited ones.
 func (m Metadata) Beneath(own map[string]string) map[string]string {
-	all := map[string]string{}
-	maps.Copy(all, m.labels)
-	maps.Copy(all, own)
-	return all
+	return union(m.labels, own)
 }
 
 func validLabels(given map[string]string) map[string]string {
@@ -104,6 +101,10 @@ func (m Metadata) keyLists() map[string]string {
 // SetOn replaces what an object has inherited so far, and reports whether that changed the object. Use it for objects
 // that are not written with server-side apply alone.
 func (m Metadata) SetOn(object metav1.Object) bool {
+	if _, tracked := m.labels[naming.LabelAppInstance]; tracked && len(object.GetOwnerReferences()) == 0 {
+		// Argo CD prunes an object without an owner that has the label of an Application and is not in Git.
+		m.annotations = union(map[string]string{"argocd.argoproj.io/sync-options": "Prune=false,Delete=false"}, m.annotations)
+	}
 	old := inheritedBy(object)
 	next := Metadata{object.GetLabels(), object.GetAnnotations()}.without(old.labels, old.annotations)
 	delete(next.annotations, naming.AnnotationInheritedLabels)

@@ -18,6 +18,7 @@ const (
 	LabelControlPlane = "control-plane"
 
 	LabelAppName      = "app.kubernetes.io/name"
+	LabelAppInstance  = "app.kubernetes.io/instance"
 	LabelAppComponent = "app.kubernetes.io/component"
 	LabelAppManagedBy = "app.kubernetes.io/managed-by"
 )
