@@ -7,9 +7,10 @@ type ConditionType string
 
 const (
 	// ConditionReady summarizes the cluster's health, for `kubectl wait --for=condition=Ready`.
-	//   - True: the cluster is Available and Durable, and all desired instances are Ready. A single instance need not be
-	//     Durable. Reason AllInstancesReady. Or it is Available, and only a requested change keeps instances from being
-	//     Ready or in sync. Reason ChangeInProgress. With spec.initialSQL, InitialSQLApplied is True in both cases.
+	//   - True: the cluster is Available and Durable, and all desired instances are Ready. A single instance, or a cluster
+	//     on a single node, need not be Durable. Reason AllInstancesReady. Or it is Available, and only a requested
+	//     change keeps instances from being Ready or in sync. Reason ChangeInProgress. With spec.initialSQL,
+	//     InitialSQLApplied is True in both cases.
 	//   - False: one of these does not hold. Deleting takes precedence, then pod startup failures (ImagePullFailed,
 	//     PodRefused, PodUnschedulable, ContainerFailing), because they need user action, then ChangeInProgress if a
 	//     requested change interrupts writes, then the planner's reasons. A cluster that is new, paused or waking
@@ -26,8 +27,8 @@ const (
 	ConditionAvailable ConditionType = "Available"
 	// ConditionDurable indicates whether an acknowledged write survives the loss of the primary.
 	//   - True: at least minInSync instances are in sync, and at least two if replicas > 1. Reason InSync.
-	//   - False: too few instances are in sync (TooFewInSync), replicas is 1 (SingleInstance), or too few would remain
-	//     without those whose PVC is being deleted (VolumeClaimDeleted).
+	//   - False: too few instances are in sync (TooFewInSync), replicas is 1 (SingleInstance), too few would remain
+	//     without those whose PVC is being deleted (VolumeClaimDeleted), or all of them run on one node (SingleNode).
 	//   - Unknown: the cluster is not bootstrapped yet. Reason NotBootstrapped.
 	ConditionDurable ConditionType = "Durable"
 	// ConditionCatchUpBounded indicates whether a replica could take over within spec.failover.maxCatchUpTime. It is
@@ -115,6 +116,9 @@ const (
 	// ReasonTooFewInSync means that fewer than minInSync instances hold every acknowledged write. Recover the failed
 	// instances.
 	ReasonTooFewInSync Reason = "TooFewInSync"
+	// ReasonSingleNode means that all in-sync instances run on one node, so its loss stops the cluster and may lose the
+	// data. Add nodes, set spec.placement.requireSeparateNodes, and re-clone instances whose volumes cannot move.
+	ReasonSingleNode Reason = "SingleNode"
 	// ReasonSingleInstance means that spec.replicas is 1, so the data has no redundant copy.
 	ReasonSingleInstance Reason = "SingleInstance"
 	// ReasonVolumeClaimDeleted means that PVCs in use were deleted. Each will be removed when its pod is deleted. Restart

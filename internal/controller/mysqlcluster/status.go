@@ -69,6 +69,7 @@ func gatherFacts(s *scope) status.Facts {
 		Decision:         s.found.decision,
 		Planned:          s.found.planned,
 		Why:              map[string]string{},
+		Nodes:            map[string]string{},
 		Growing:          s.found.growing,
 		GrowRefused:      s.found.growRefused,
 		SeriesMismatch:   seriesMismatch(s),
@@ -86,6 +87,9 @@ func gatherFacts(s *scope) status.Facts {
 	}
 	f.HA.InSync = s.inSyncWithData()
 	f.WritesBlocked = writesBlocked(s)
+	for name, pod := range s.pods {
+		f.Nodes[name] = pod.Spec.NodeName
+	}
 	for i, name := range s.names() {
 		pod := s.pods[name]
 		f.Why[name] = instanceWhy(s, name)

@@ -78,7 +78,7 @@ func allReady(f Facts, available kube.Condition) kube.Condition {
 }
 
 func lacksCopies(durable kube.Condition) bool {
-	return !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance
+	return !isTrue(durable) && durable.Reason != mysqlv1.ReasonSingleInstance && durable.Reason != mysqlv1.ReasonSingleNode
 }
 
 func notReadyMessage(f Facts) string {
@@ -135,8 +135,22 @@ func durableCondition(f Facts) kube.Condition {
 		return no(t, mysqlv1.ReasonTooFewInSync, message)
 	case durableMembers(f) < need:
 		return no(t, mysqlv1.ReasonVolumeClaimDeleted, terminatingPVCMessage(f))
+	case sharedNode(f) != "":
+		return no(t, mysqlv1.ReasonSingleNode, "all in-sync instances run on node "+sharedNode(f)+"; "+message)
 	}
 	return yes(t, mysqlv1.ReasonInSync, message)
+}
+
+// sharedNode returns the node of all in-sync instances, or "" if there are several or one is unknown.
+func sharedNode(f Facts) string {
+	nodes := map[string]bool{}
+	for _, m := range f.HA.InSync {
+		nodes[f.Nodes[m.Name]] = true
+	}
+	if len(nodes) != 1 {
+		return ""
+	}
+	return f.Nodes[f.HA.InSync[0].Name]
 }
 
 func progressingCondition(f Facts) kube.Condition {

@@ -84,6 +84,12 @@ func TestConditionsMatchTheirSpecification(t *testing.T) {
 			PhaseRunning,
 			map[mysqlv1.ConditionType]string{"Durable": "False SingleInstance"},
 		},
+		"all instances share a node": {
+			func(f *Facts) { f.Nodes = map[string]string{"c-0": "a", "c-1": "a", "c-2": "a"} },
+			PhaseRunning,
+			map[mysqlv1.ConditionType]string{"Durable": "False SingleNode"},
+		},
+		"two share a node": {func(f *Facts) { f.Nodes = map[string]string{"c-0": "a", "c-1": "a", "c-2": "b"} }, PhaseRunning, nil},
 		"one PVC is terminating": {
 			func(f *Facts) { f.TerminatingPVCs = []string{"c-1"} },
 			PhaseRunning,

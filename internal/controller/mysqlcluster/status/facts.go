@@ -18,6 +18,7 @@ type Facts struct {
 	PodFailure                 Problem           // the first pod startup failure; the message names the instance
 	Outdated                   []string          // instances whose pod has an older template
 	TerminatingPVCs            []string          // instances whose PVC will be removed with their pod
+	Nodes                      map[string]string // the node of each instance that has a pod
 	Hanging                    []string          // one message for each instance whose mysqld hangs
 	Broken                     []string          // one message for each replica that cannot replicate
 	WritesBlocked              Problem           // why writes cannot complete even if the primary is open
