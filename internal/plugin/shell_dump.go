@@ -161,7 +161,7 @@ func remedyFor(number string, t shellTarget) string {
 	const (
 		databaseDenied, unknownDatabase, tableDenied, privilegeDenied = "1044", "1049", "1142", "1227"
 		readOnly, readOnlyTransaction, noSocket, offline              = "1290", "1792", "2002", "3032"
-		engineDisabled                                                = "3161"
+		engineDisabled, localRefused, localDisabled                   = "3161", "2068", "3948"
 	)
 	if t.standby && (number == readOnly || number == readOnlyTransaction) {
 		return "this site is a read-only standby; run the statement at the primary site, which `kubectl mysql sites` names"
@@ -169,6 +169,9 @@ func remedyFor(number string, t shellTarget) string {
 	switch number {
 	case engineDisabled:
 		return "the cluster has only InnoDB tables, and this statement was not converted; use ENGINE=InnoDB, or omit the table"
+	case localRefused, localDisabled:
+		return "the client runs in the pod and cannot read your files. For LOAD DATA LOCAL, set local_infile to ON in spec.mysql.config, " +
+			"and connect your own client with --local-infile; docs/connecting.md explains how"
 	case unknownDatabase:
 		return "the database does not exist; select another one with --database, or none with --database="
 	case noSocket, offline, readOnly, readOnlyTransaction:

@@ -231,6 +231,12 @@ func TestShellOnRealServer(t *testing.T) {
 		}
 		s.refuses(t, "system schemas", "", "-e", "DELETE FROM mysql.user")
 	})
+	t.Run("explains why it loads no local file", func(t *testing.T) {
+		for _, enabled := range []string{"ON", "OFF"} {
+			s.Query(t, "SET GLOBAL local_infile = "+enabled)
+			s.refuses(t, "cannot read your files", "LOAD DATA LOCAL INFILE 'rows.csv' INTO TABLE t")
+		}
+	})
 	t.Run("only reads with --replica", func(t *testing.T) {
 		s.succeeds(t, "SELECT * FROM t; SHOW REPLICA STATUS", "--replica")
 		for _, statement := range []string{"INSERT INTO t VALUES (1)", "FLUSH PRIVILEGES", "ANALYZE TABLE t"} {

@@ -174,7 +174,7 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 	if text := meaning(mysqlv1.ConditionType(one.Type), one.Reason); text != "" {
 		lines = append(lines, "  "+text)
 	}
-	if command := remedies()[mysqlv1.Reason(one.Reason)]; command != "" && (command != acceptLossCommand || !mayHaveSeriesMismatch(c)) {
+	if command := remedyCommand(c, mysqlv1.Reason(one.Reason)); command != "" {
 		lines = append(lines, "  $ "+strings.NewReplacer("NAMESPACE", c.Namespace, "NAME", c.Name).Replace(command))
 	}
 	if c.Spec.Import != nil && one.Reason == condition(c, mysqlv1.ConditionImported).Reason {
@@ -196,6 +196,18 @@ func mayHaveSeriesMismatch(c *mysqlv1.MySQLCluster) bool {
 }
 
 const acceptLossCommand = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"
+
+// remedyCommand returns the suggested command for a reason, or "".
+func remedyCommand(c *mysqlv1.MySQLCluster, reason mysqlv1.Reason) string {
+	command := remedies()[reason]
+	switch {
+	case command == acceptLossCommand && mayHaveSeriesMismatch(c):
+		return ""
+	case reason == mysqlv1.ReasonRestartPending && len(c.Status.Instances) > 1 && c.Status.Rollout != nil && c.Status.Rollout.WaitingFor == mysqlv1.WaitingForPromotion:
+		return "kubectl mysql promote -n NAMESPACE NAME INSTANCE"
+	}
+	return command
+}
 
 // remedies returns the suggested command for each reason that has one.
 func remedies() map[mysqlv1.Reason]string {

@@ -102,7 +102,7 @@ func TestClusterWithInvalidStoredBackupSettingsRemainsUpdatable(t *testing.T) {
 }
 
 func TestBackupWarningsNameWhatIsLostWithNamespace(t *testing.T) {
-	cluster := func(fields string) []string { return warningsExceptOfJSON(clusterWithSpec(t, fields)) }
+	cluster := func(fields string) []string { return Warnings(clusterWithSpec(t, fields)) }
 	backup := func(fields string) []string { return BackupWarnings(objectWithSpec[mysqlv1.MySQLBackup](t, fields)) }
 	for i, c := range []struct {
 		got  []string

@@ -16,9 +16,7 @@ import (
 
 const (
 	warningMemoryNeeded = "spec.resources.limits.memory: heavy load or a very large row can get mysqld OOM-killed; set at least %s"
-	warningDocuments    = "spec.resources.limits.memory: writing more than %s of JSON at one time, or reading many large values at once, " +
-		"can get mysqld OOM-killed; if you do, raise the limit; the largest possible document needs %s"
-	warningSmallerRows = "spec.resources.limits.memory: rows of %s can no longer be inserted or deleted, nor rows of half " +
+	warningSmallerRows  = "spec.resources.limits.memory: rows of %s can no longer be inserted or deleted, nor rows of half " +
 		"that size updated; set a higher limit if you have such rows"
 	warningSortBuffer = "spec.mysql: a session whose sorts use more than %s fails with error 4082; lower sort_buffer_size " +
 		"to half of that, so that they use temporary files, or raise the memory limit"
@@ -40,9 +38,6 @@ func warnOfMemory(s *mysqlv1.MySQLClusterSpec) string {
 			warning += ", or lower " + strings.Join(causes, ", ")
 		}
 		return warning
-	}
-	if text, needed := mycnf.DocumentMemory(limit.Value(), config); needed > limit.Value() {
-		return fmt.Sprintf(warningDocuments, formatBytes(text), formatBytes(needed))
 	}
 	return ""
 }

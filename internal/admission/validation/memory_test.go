@@ -4,7 +4,6 @@ package validation
 
 import (
 	"regexp"
-	"slices"
 	"strings"
 	"testing"
 
@@ -14,16 +13,11 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// warningsExceptOfJSON omits the warning that every small instance gets.
-func warningsExceptOfJSON(c *mysqlv1.MySQLCluster) []string {
-	return slices.DeleteFunc(Warnings(c), func(warning string) bool { return strings.Contains(warning, " of JSON ") })
-}
-
 func TestMemoryWarningsNameTheRemedy(t *testing.T) {
 	for _, test := range []struct{ limit, settings, want string }{
 		{"64Gi", "", `^$`},
 		{"512Mi", "", `set at least 1Gi\n.*rows of 8Mi`},
-		{"1Gi", "", `more than 5Mi of JSON .* document needs 27Gi\n.*rows of 33Mi`},
+		{"1Gi", "", `^[^\n]*rows of 33Mi[^\n]*$`},
 		{"32Gi", "max_connections = 10000", `set at least \d+Gi, or lower max_connections$`},
 		{"32Gi", "innodb_buffer_pool_size = 31GB", `or lower innodb_buffer_pool_size$`},
 		{"32Gi", "sort_buffer_size = 512M", `sorts use more than 512Mi`},

@@ -13,7 +13,7 @@ import (
 )
 
 // The sample must run without a bucket, so it cannot avoid the warning about backups on a PVC.
-func TestSampleWarnsOnlyOfBackupPVCAndJSON(t *testing.T) {
+func TestSampleWarnsOnlyOfBackupPVC(t *testing.T) {
 	text, err := os.ReadFile("../../../config/samples/mysql_v1_mysqlcluster.yaml")
 	if err != nil {
 		t.Fatal(err)
@@ -25,11 +25,11 @@ func TestSampleWarnsOnlyOfBackupPVCAndJSON(t *testing.T) {
 	if errs := ValidateCreate(cluster); len(errs) > 0 {
 		t.Errorf("the sample is invalid: %v", errs)
 	}
-	if diff := cmp.Diff([]string{warningDefaultPVC}, warningsExceptOfJSON(cluster)); diff != "" {
+	if diff := cmp.Diff([]string{warningDefaultPVC}, Warnings(cluster)); diff != "" {
 		t.Errorf("warnings mismatch (-want +got):\n%s", diff)
 	}
 	cluster.Spec.Backup.StoragePath = "s3://backups/prod"
-	if warnings := warningsExceptOfJSON(cluster); len(warnings) > 0 {
+	if warnings := Warnings(cluster); len(warnings) > 0 {
 		t.Errorf("with a bucket, the sample has the warnings %q", warnings)
 	}
 }

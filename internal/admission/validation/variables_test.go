@@ -46,7 +46,7 @@ func TestVariablesAreCheckedAtAdmission(t *testing.T) {
 			if (len(errs) == 0) != (c.refusal == "") || !strings.Contains(fmt.Sprint(errs), c.refusal) {
 				t.Errorf("errors = %v, want %q", errs, c.refusal)
 			}
-			warnings := warningsExceptOfJSON(c.cluster)
+			warnings := Warnings(c.cluster)
 			if (len(warnings) == 0) != (c.warning == "") || !strings.Contains(fmt.Sprint(warnings), c.warning) {
 				t.Errorf("warnings = %v, want %q", warnings, c.warning)
 			}

@@ -56,7 +56,7 @@ func TestLimitsHoldWithAFullBufferPool(t *testing.T) {
 			w.commits("the largest rows that can be updated", insertFile(1, row), insertFile(2, row), insertFile(3, row),
 				"UPDATE files SET name = 'b'", "UPDATE files SET body = REVERSE(body)")
 			w.largerRowsAreRefused(size, budget)
-			text, _ := mycnf.DocumentMemory(size<<20, nil)
+			text := mycnf.DocumentMemory(size<<20, nil)
 			w.commits("the largest JSON document", "CREATE TABLE documents (id INT PRIMARY KEY, body JSON)",
 				fmt.Sprintf("INSERT INTO documents VALUES (1, CONCAT('[', REPEAT('1,', %d), '1]'))", text/2))
 			for _, name := range []string{"db-0", "db-1"} {

@@ -133,8 +133,7 @@ func (k *keeper) announce(s *wire.Snapshot) mysqld.Oversize {
 // fits returns the size of the largest statement that cannot get mysqld killed on its own.
 func (k *keeper) fits() int64 {
 	settings, _ := k.paths.ReadSettings() // the defaults are a good guess
-	text, _ := mycnf.DocumentMemory(k.paths.Cgroup.MemoryLimit(), settings.Config)
-	return text
+	return mycnf.DocumentMemory(k.paths.Cgroup.MemoryLimit(), settings.Config)
 }
 
 // prolong extends a ban that has run out if a client still repeats the statement.

@@ -29,7 +29,7 @@ func TestBudgetOfCommonLimits(t *testing.T) {
 		512: {32, 8, 1}, 1024: {192, 33, 5}, 2048: {672, 66, 10}, 4096: {1792, 132, 18}, 8192: {5120, 132, 26}, 16384: {11264, 256, 42},
 	} {
 		b := DivideMemory(limit*miB, nil)
-		text, _ := DocumentMemory(limit*miB, nil)
+		text := DocumentMemory(limit*miB, nil)
 		if got := [3]int64{b.Pool / miB, b.RowChange / miB, text / miB}; got != want {
 			t.Errorf("at %dMi, the pool, a row change and JSON text have %v MiB, want %v", limit, got, want)
 		}

@@ -34,14 +34,9 @@ func NeededMemory(limit int64, config map[string]string) (needed int64, causes [
 	return in.limitFor(func(b Budget) bool { return b.work() >= max(b.applier(), statement, sessions) }), causes
 }
 
-// DocumentMemory returns how much JSON text the server can parse at one time, and the smallest limit, starting at
-// limit, at which that is a whole packet.
-func DocumentMemory(limit int64, config map[string]string) (text, needed int64) {
-	in := Input{MemoryLimit: limit, Settings: Settings{Config: config}}
-	return in.budget().documentText(), in.limitFor(func(b Budget) bool { return b.documentText() >= in.packet() })
-}
-
-func (b Budget) documentText() int64 {
+// DocumentMemory returns how much JSON text the server can parse at one time.
+func DocumentMemory(limit int64, config map[string]string) int64 {
+	b := Input{MemoryLimit: limit, Settings: Settings{Config: config}}.budget()
 	return max(roundDown((b.work()-retainedRows*b.RowChange)/DocumentFactor, miB), miB)
 }
 

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -77,8 +76,5 @@ func (r rules[T]) ValidateUpdate(_ context.Context, old, updated T) (admission.W
 func (rules[T]) ValidateDelete(context.Context, T) (admission.Warnings, error) { return nil, nil }
 
 func (r rules[T]) reject(object T, errs field.ErrorList) error {
-	if len(errs) == 0 {
-		return nil
-	}
-	return apierrors.NewInvalid(mysqlv1.GroupVersion.WithKind(r.kind).GroupKind(), object.GetName(), errs)
+	return invalid(mysqlv1.GroupVersion.WithKind(r.kind).GroupKind(), object.GetName(), errs)
 }

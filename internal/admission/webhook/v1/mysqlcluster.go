@@ -119,10 +119,16 @@ func (Validator) ValidateDelete(_ context.Context, cluster *mysqlv1.MySQLCluster
 			`-p '{"spec":{"deletionProtection":false}}'`, cluster.Name, cluster.Namespace))
 }
 
-// refuse returns an Invalid error in the same format as the CRD's, or nil.
-func refuse(name string, errs field.ErrorList) error {
+func refuse(name string, errs field.ErrorList) error { return invalid(kind().GroupKind(), name, errs) }
+
+// invalid returns an Invalid error in the same format as the CRD's, or nil. It shows only the first errors.
+func invalid(of schema.GroupKind, name string, errs field.ErrorList) error {
+	const shown = 10
 	if len(errs) == 0 {
 		return nil
 	}
-	return apierrors.NewInvalid(kind().GroupKind(), name, errs)
+	if more := len(errs) - shown; more > 1 {
+		errs = append(errs[:shown:shown], field.Invalid(field.NewPath("spec"), field.OmitValueType{}, fmt.Sprintf("%d more errors are not shown", more)))
+	}
+	return apierrors.NewInvalid(of, name, errs)
 }

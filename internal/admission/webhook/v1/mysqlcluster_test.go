@@ -3,6 +3,7 @@
 package v1
 
 import (
+	"fmt"
 	"strings"
 	"testing"
 
@@ -41,6 +42,17 @@ func TestErrorsAreCombinedIntoOneInvalidError(t *testing.T) {
 		if !strings.Contains(err.Error(), want) {
 			t.Errorf("the error does not say %q: %v", want, err)
 		}
+	}
+}
+
+func TestOnlyTheFirstErrorsAreShown(t *testing.T) {
+	bad := newCluster("1Gi")
+	for i := range 900 {
+		bad.Spec.MySQL.MyCnf += fmt.Sprintf("unknown_%d = 1\n", i)
+	}
+	_, err := newValidator().ValidateCreate(t.Context(), bad)
+	if text := fmt.Sprint(err); len(text) > 2000 || !strings.Contains(text, "unknown_0") || !strings.Contains(text, "890 more errors") {
+		t.Errorf("the error has %d bytes: %.2000s", len(text), text)
 	}
 }
 
