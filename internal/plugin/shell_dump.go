@@ -142,7 +142,7 @@ func (e *errorTail) remedy(t shellTarget) string {
 	return remedyFor(match[1], t)
 }
 
-const accessDenied = "1045"
+const accessDenied, privilegeDenied = "1045", "1227"
 
 // grantRemedy follows every error that a refused GRANT can have.
 const grantRemedy = `
@@ -159,9 +159,9 @@ If you are loading a dump, check the line that failed:
 // remedyFor explains the MySQL errors that the operator's setup causes. It returns "" for any other error.
 func remedyFor(number string, t shellTarget) string {
 	const (
-		databaseDenied, unknownDatabase, tableDenied, privilegeDenied = "1044", "1049", "1142", "1227"
-		readOnly, readOnlyTransaction, noSocket, offline              = "1290", "1792", "2002", "3032"
-		engineDisabled, localRefused, localDisabled                   = "3161", "2068", "3948"
+		databaseDenied, unknownDatabase, tableDenied     = "1044", "1049", "1142"
+		readOnly, readOnlyTransaction, noSocket, offline = "1290", "1792", "2002", "3032"
+		engineDisabled, localRefused, localDisabled      = "3161", "2068", "3948"
 	)
 	if t.standby && (number == readOnly || number == readOnlyTransaction) {
 		return "this site is a read-only standby; run the statement at the primary site, which `kubectl mysql sites` names"
@@ -177,19 +177,23 @@ func remedyFor(number string, t shellTarget) string {
 	case noSocket, offline, readOnly, readOnlyTransaction:
 		return t.pod.Name + " refused the session or the statement; run `kubectl mysql status` to check whether it is stopped or its role is changing"
 	case accessDenied, databaseDenied, tableDenied, privilegeDenied:
-		if t.account == naming.AccountShellReader {
-			return "a session on a replica can only read; run the statement on the primary"
-		}
-		if number == privilegeDenied {
-			return privilegeRemedy + grantRemedy
-		}
-		if number == accessDenied {
-			return "the shell lacks a global privilege that the statement needs or grants." + grantRemedy
-		}
-		return "the shell cannot change the system schemas. Create a dump with --databases instead of --all-databases, " +
-			"and create accounts with CREATE USER. With partial_revokes=ON it cannot change any schema; log in as a MySQLUser instead." + grantRemedy
+		return remedyForDenial(number, t)
 	}
 	return ""
+}
+
+func remedyForDenial(number string, t shellTarget) string {
+	if t.account == naming.AccountShellReader {
+		return "a session on a replica can only read; run the statement on the primary"
+	}
+	if number == privilegeDenied {
+		return privilegeRemedy + grantRemedy
+	}
+	if number == accessDenied {
+		return "the shell lacks a global privilege that the statement needs or grants." + grantRemedy
+	}
+	return "the shell cannot change the system schemas. Create a dump with --databases instead of --all-databases, " +
+		"and create accounts with CREATE USER. With partial_revokes=ON it cannot change any schema; log in as a MySQLUser instead." + grantRemedy
 }
 
 // checked returns input that ends with an error before any text that MySQL would truncate.

@@ -44,6 +44,9 @@ func (s *state) hasUnlisted() bool {
 
 // loadApplied adds the list that the internal Secret keeps for a cluster that is recreated over the same volumes.
 func (s *state) loadApplied(ctx context.Context, reader client.Reader) error {
+	if s.cluster == nil {
+		return nil
+	}
 	secret := &corev1.Secret{}
 	err := reader.Get(ctx, client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.SecretInternal(s.cluster.Name)}, secret)
 	if apierrors.IsNotFound(err) {

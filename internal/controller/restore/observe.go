@@ -56,9 +56,6 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 	slices.SortFunc(s.restores, func(a, b *mysqlv1.MySQLRestore) int {
 		return cmp.Or(a.CreationTimestamp.Compare(b.CreationTimestamp.Time), cmp.Compare(a.Name, b.Name))
 	})
-	if s.cluster == nil {
-		return s, nil
-	}
 	return s, s.loadApplied(ctx, reader)
 }
 

@@ -97,7 +97,7 @@ func (g *guard) trimAccounts(ctx context.Context) error {
 		var full bool
 		err := g.db.QueryRowContext(ctx, `SELECT COUNT(*) = @@performance_schema_`+table+`_size FROM performance_schema.`+table).Scan(&full)
 		if err == nil && full {
-			_, err = g.db.ExecContext(ctx, `TRUNCATE performance_schema.`+table) //nolint:gosec // constants
+			_, err = g.db.ExecContext(ctx, `TRUNCATE performance_schema.`+table)
 		}
 		if err != nil {
 			return fmt.Errorf("trim the statistics of %s: %w", table, err)

@@ -43,7 +43,7 @@ func TestScriptsThatReachBeyondTheServerAreUnsuitable(t *testing.T) {
 }
 
 func TestOnlyStatisticsAreRemovedFromTheOutput(t *testing.T) {
-	got := withoutStatistics("-> Table scan on t\nt\t0\tPRIMARY\t1\ta\tA\t3\tNULL\nt\t0\t3\n")
+	got := withoutStatistics("-> Table scan on u\nt\t0\tPRIMARY\t1\ta\tA\t3\tNULL\nt\t0\t3\n")
 	if want := "t\t0\tPRIMARY\t1\ta\tA\t#\tNULL\nt\t0\t3\n"; got != want {
 		t.Errorf("got %q, want %q", got, want)
 	}
