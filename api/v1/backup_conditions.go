@@ -114,4 +114,7 @@ const (
 	ReasonRestoreCompleted Reason = "RestoreCompleted"
 	// ReasonRestoreFailed means that a restore failed before any data was replaced. The message gives the cause.
 	ReasonRestoreFailed Reason = "RestoreFailed"
+	// ReasonAcceptanceRequired means that an operation has found that its data may not be what you asked for, and waits
+	// for your decision. The message names the finding, how to avoid it, and the command that accepts it.
+	ReasonAcceptanceRequired Reason = "AcceptanceRequired"
 )

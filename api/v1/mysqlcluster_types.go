@@ -370,8 +370,8 @@ type BootstrapSpec struct {
 	// +optional
 	InitDB *InitDBSpec `json:"initdb,omitempty"`
 
-	// recovery restores the data from backups or imports it, and takes precedence over initdb. It has no effect if the
-	// PVCs already hold data.
+	// recovery restores the data from backups or imports it, and takes precedence over initdb. PVCs that already hold
+	// data are never overwritten: they are adopted if their last cluster had the same recovery.
 	// +optional
 	Recovery *RecoverySpec `json:"recovery,omitempty"`
 }

@@ -646,8 +646,8 @@ spec:
                     type: object
                   recovery:
                     description: |-
-                      recovery restores the data from backups or imports it, and takes precedence over initdb. It has no effect if the
-                      PVCs already hold data.
+                      recovery restores the data from backups or imports it, and takes precedence over initdb. PVCs that already hold
+                      data are never overwritten: they are adopted if their last cluster had the same recovery.
                     properties:
                       backupRef:
                         description: backupRef names a completed MySQLBackup to start

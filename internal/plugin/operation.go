@@ -49,7 +49,12 @@ type operationState struct {
 	stage string
 	// result is printed if the phase is Completed.
 	result string
+	// awaitsUser is true if the operation continues only when the user accepts what message names.
+	awaitsUser bool
 }
+
+// stopped reports whether there is nothing left to wait for.
+func (s operationState) stopped() bool { return s.phase.Finished() || s.awaitsUser }
 
 // follow prints each change of the progress, and returns an error unless the operation completes.
 func (s session) follow(ctx context.Context, o waitOptions, op operation) error {
@@ -67,10 +72,10 @@ func (s session) follow(ctx context.Context, o waitOptions, op operation) error 
 		if err := s.api.Get(ctx, key, op.object); err != nil {
 			return false, err
 		}
-		if state = op.state(); !state.phase.Finished() && printed.replace(state, s.Clock.Now()) {
+		if state = op.state(); !state.stopped() && printed.replace(state, s.Clock.Now()) {
 			s.progress(state.message)
 		}
-		return state.phase.Finished(), nil
+		return state.stopped(), nil
 	})
 	switch {
 	case apierrors.IsNotFound(err):
@@ -80,6 +85,8 @@ func (s session) follow(ctx context.Context, o waitOptions, op operation) error 
 			name, key.Namespace, strings.ToLower(name), err)
 	case state.phase == mysqlv1.OperationFailed:
 		return fmt.Errorf("%s failed: %s", name, state.message)
+	case state.awaitsUser:
+		return fmt.Errorf("%s waits for your decision: %s", name, terminalText(state.message))
 	}
 	s.print(state.result)
 	return nil

@@ -89,6 +89,8 @@ func recoveryState(c *mysqlv1.MySQLCluster) operationState {
 	switch {
 	case invalid >= 0:
 		return operationState{phase: mysqlv1.OperationFailed, message: c.Status.Conditions[invalid].Message}
+	case available.Reason == string(mysqlv1.ReasonAcceptanceRequired):
+		return operationState{message: available.Message, awaitsUser: true}
 	case restore != nil && restore.Step == mysqlv1.RestoreFailed:
 		return operationState{phase: mysqlv1.OperationFailed, message: restore.Message}
 	case restore != nil && restore.Step != mysqlv1.RestoreDone:

@@ -38,7 +38,10 @@ func phaseOf(status mysqlv1.MySQLClusterStatus) mysqlv1alpha1.Phase {
 // userActionReasons returns the reasons for which a cluster stays unavailable until the user acts. The first three are
 // planner reasons.
 func userActionReasons() []string {
-	return []string{"MixedClusters", "AdoptRefused", "PrimaryLost", string(mysqlv1.ReasonSeriesRefused), string(mysqlv1.ReasonInvalidSpec)}
+	return []string{
+		"MixedClusters", "AdoptRefused", "PrimaryLost", string(mysqlv1.ReasonSeriesRefused), string(mysqlv1.ReasonInvalidSpec),
+		string(mysqlv1.ReasonAcceptanceRequired),
+	}
 }
 
 // condition returns the condition of the given type, or the zero value.

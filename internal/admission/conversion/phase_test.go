@@ -53,7 +53,7 @@ func TestPhaseSumsUpTheConditions(t *testing.T) {
 // A renamed planner reason would otherwise go unnoticed here.
 func TestReasonsOfFailedExist(t *testing.T) {
 	for _, reason := range userActionReasons() {
-		own := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec}, mysqlv1.Reason(reason))
+		own := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec, mysqlv1.ReasonAcceptanceRequired}, mysqlv1.Reason(reason))
 		if !own && !slices.Contains(planner.Reasons(), planner.Reason(reason)) {
 			t.Errorf("the planner has no reason %s", reason)
 		}

@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/retained"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -231,7 +232,7 @@ func (r *Reconciler) decide(ctx context.Context, s *scope) error {
 		s.view = buildView(s)
 		decision = r.Plan(s.view)
 	}
-	s.found.decision, s.found.planned = awaitRestoredData(s.cluster, decision), true
+	s.found.decision, s.found.planned = retained.Hold(s.state(), awaitRestoredData(s.cluster, decision)), true
 	return nil
 }
 

@@ -17,6 +17,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/retained"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/kube/secretname"
@@ -104,10 +105,15 @@ func (r *Reconciler) isUninstalling(ctx context.Context, s *scope) (bool, error)
 	return cause != "", err
 }
 
-// deleteData deletes the PVCs and the Secrets that hold the passwords for their data, unless the CRDs are deleted.
+// deleteData deletes the PVCs and the Secrets that hold the passwords for their data, unless the CRDs are deleted
+// or the data is that of an earlier cluster, which this one has refused.
 func (r *Reconciler) deleteData(ctx context.Context, s *scope) error {
 	if retain, err := r.isUninstalling(ctx, s); err != nil || retain {
 		return err
+	}
+	if retained.Refuses(s.state()) {
+		s.found.events = append(s.found.events, events.DeletionPolicyIgnored("they belong to an earlier cluster with another bootstrap.recovery"))
+		return nil
 	}
 	if err := r.deleteClaims(ctx, s); err != nil {
 		return err

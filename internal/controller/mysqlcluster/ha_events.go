@@ -41,7 +41,7 @@ func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(s
 		out = append(out, events.Bootstrapping(after.Bootstrapping))
 	}
 	if after.Bootstrapped && !before.Bootstrapped {
-		out = append(out, events.Bootstrapped(after.Primary))
+		out = append(out, firstDataEvent(after))
 	}
 	if after.Primary != before.Primary && after.Primary != "" {
 		out = append(out, events.PrimaryChanged(before.Primary, after.Primary, after.Epoch, because))
@@ -52,6 +52,14 @@ func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(s
 		out = append(out, events.Opened(after.Primary, after.Epoch))
 	}
 	return out
+}
+
+// firstDataEvent tells new data from adopted data, for which no instance was chosen to initialize.
+func firstDataEvent(ha mysqlv1.HAStatus) events.Event {
+	if ha.Bootstrapping == "" {
+		return events.Adopted(ha.Primary)
+	}
+	return events.Bootstrapped(ha.Primary)
 }
 
 func memberChanges(before, after []mysqlv1.MemberStatus) (joined, left []string) {

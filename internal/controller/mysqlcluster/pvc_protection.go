@@ -15,11 +15,12 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/retained"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// reconcilePVCMetadata keeps the operator's finalizers and the mark of a scale-in on exactly the PVCs that need them.
+// reconcilePVCMetadata keeps the operator's finalizers and annotations on exactly the PVCs that need them.
 func (r *Reconciler) reconcilePVCMetadata(ctx context.Context, s *scope) kube.Outcome {
 	return kube.From(r.writePVCMetadata(ctx, s))
 }
@@ -47,6 +48,9 @@ func (s *scope) withWantedMetadata(name string, claim *corev1.PersistentVolumeCl
 	}
 	if ordinal, _ := naming.Ordinal(s.cluster.Name, name); ordinal < s.instanceCount() {
 		delete(want.Annotations, naming.AnnotationRetained)
+	}
+	if retained.Owns(s.state(), name) {
+		metav1.SetMetaDataAnnotation(&want.ObjectMeta, naming.AnnotationRecovery, retained.Record(s.cluster))
 	}
 	return want
 }

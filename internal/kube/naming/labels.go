@@ -49,6 +49,10 @@ const (
 	AnnotationAppliedRestores = Group + "/applied-restores"
 	// AnnotationYields marks a NetworkPolicy that admits all sources only while no other policy selects its pods.
 	AnnotationYields = Group + "/yields"
+	// AnnotationRecovery records, on a PVC, the bootstrap.recovery of the last cluster that used its data.
+	AnnotationRecovery = Group + "/recovery"
+	// AnnotationAccept holds the ID of the finding that the user accepts.
+	AnnotationAccept = Group + "/accept"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
 	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).

@@ -28,6 +28,7 @@ const (
 	ReasonSwitchoverAborted   mysqlv1.Reason = "SwitchoverAborted"
 	ReasonBootstrapping       mysqlv1.Reason = "Bootstrapping"
 	ReasonBootstrapped        mysqlv1.Reason = "Bootstrapped"
+	ReasonAdopted             mysqlv1.Reason = "Adopted"
 	ReasonOpened              mysqlv1.Reason = "Opened"
 	ReasonJoinedInSync        mysqlv1.Reason = "JoinedInSync"
 	ReasonLeftInSync          mysqlv1.Reason = "LeftInSync"
@@ -81,6 +82,11 @@ func Bootstrapping(instance string) Event {
 // Bootstrapped is recorded when the cluster has data. The operator never initializes the cluster again after this.
 func Bootstrapped(instance string) Event {
 	return normal(ReasonBootstrapped, "Bootstrap", "The cluster's data is initialized on %s", instance)
+}
+
+// Adopted is recorded when a new MySQLCluster takes over the data on existing PVCs.
+func Adopted(instance string) Event {
+	return normal(ReasonAdopted, "Bootstrap", "Adopted the existing data of %s; spec.bootstrap did not run", instance)
 }
 
 // Opened is recorded when the primary is first allowed to accept writes in an epoch.

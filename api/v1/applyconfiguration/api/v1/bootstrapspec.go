@@ -11,8 +11,8 @@ package v1
 type BootstrapSpecApplyConfiguration struct {
 	// initdb initializes an empty server with one database and its owner. This is the default.
 	InitDB *InitDBSpecApplyConfiguration `json:"initdb,omitempty"`
-	// recovery restores the data from backups or imports it, and takes precedence over initdb. It has no effect if the
-	// PVCs already hold data.
+	// recovery restores the data from backups or imports it, and takes precedence over initdb. PVCs that already hold
+	// data are never overwritten: they are adopted if their last cluster had the same recovery.
 	Recovery *RecoverySpecApplyConfiguration `json:"recovery,omitempty"`
 }
 
