@@ -163,12 +163,19 @@ func changePasswordUnderLogins(t *testing.T, shop tenant) {
 	must(t, <-done)
 }
 
-// A restore to a point before a password change ends with the current password.
+// A restore to a point before a password change ends with the current password, and without a user that was deleted
+// since.
 func TestUserConvergesAfterRestore(t *testing.T) {
 	c := manifest(t, namespace(t), "one_instance")
 	c.Spec.Backup = &mysqlv1.BackupSpec{}
 	shop := givenAUser(t, backedUp(t, c))
+	leaver := &mysqlv1.MySQLUser{
+		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "leaver"}, Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
+	}
+	must(t, env.Create(t.Context(), leaver))
+	awaitSQLObject(t, leaver, &leaver.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
 	before := serverTime(t, shop.app)
+	deleteSQLObject(t, leaver)
 	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretGeneratedPassword(shop.user.Name)}}
 	mergePatch(t, source, `{"stringData":{"password":"after"}}`)
 	logsIn := func() error {
@@ -183,4 +190,10 @@ func TestUserConvergesAfterRestore(t *testing.T) {
 	if got := shop.user.Status.LastDrift; got != "reset the password" {
 		t.Errorf("the last drift is %q", got)
 	}
+	eventually(t, time.Minute, func() error {
+		if mustLocal(t, c.Namespace, naming.Instance(c.Name, 0), "SELECT COUNT(*) FROM mysql.user WHERE User = 'leaver'") != "0" {
+			return errors.New("the restore has revived a deleted account")
+		}
+		return nil
+	})
 }

@@ -4,6 +4,7 @@ package mysqluser_test
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -37,6 +38,7 @@ func TestAccessEnds(t *testing.T) {
 		{"after hibernation", w.testDeletionWithoutPrimary},
 		{"after an outage", w.testDeletionDuringOutage},
 		{"in a recreated cluster", w.testDeletionWithoutCluster},
+		{"after a restore", w.testDeletionAfterRestore},
 	} {
 		if !t.Run(test.name, func(t *testing.T) { test.run(t, gomega.NewWithT(t)) }) {
 			return // the later ones share its state
@@ -68,6 +70,15 @@ func (w *world) recordedDeletions(t *testing.T) string {
 	secret := &corev1.Secret{}
 	must(t, w.Get(t.Context(), w.key("db-internal"), secret))
 	return secret.Annotations[naming.AnnotationDeletedUsers]
+}
+
+// awaitDeletions returns when every recorded deletion has been carried out in the current data.
+func (w *world) awaitDeletions(t *testing.T) {
+	t.Helper()
+	eventually(t, func() int {
+		record := w.recordedDeletions(t)
+		return strings.Count(record, `"name"`) - strings.Count(record, w.timeline())
+	}).Should(gomega.BeZero())
 }
 
 func (w *world) awaitDropped(t *testing.T, name string) {
@@ -162,6 +173,28 @@ func (w replicated) testDeletionWithoutCluster(t *testing.T, g *gomega.WithT) {
 	w.failOver(t)
 	w.awaitDropped(t, "pruned")
 	w.awaitDropped(t, "legacy")
-	eventually(t, func() string { return w.recordedDeletions(t) }).Should(gomega.BeEmpty())
+	w.awaitDeletions(t)
 	g.Expect(w.as(t, "reused", "manual", "DO 1")).To(gomega.Succeed(), "it was created with SQL after the deletion")
+}
+
+func (w replicated) testDeletionAfterRestore(t *testing.T, g *gomega.WithT) {
+	t.Helper()
+	fired, password := w.applied(t, "fired", "")
+	rehired, _ := w.applied(t, "rehired", "deletionPolicy: Delete")
+	w.mysqld.Query(t, "CREATE DATABASE backup; CREATE TABLE backup.user AS TABLE mysql.user")
+	w.remove(t, fired)
+	w.remove(t, rehired)
+	rehired, rehiredPassword := w.applied(t, "rehired", "deletionPolicy: Retain")
+	w.remove(t, rehired)
+
+	for range 2 {
+		w.mysqld.Query(t, "INSERT INTO mysql.user SELECT * FROM backup.user WHERE User = 'fired'; FLUSH PRIVILEGES")
+		must(t, w.as(t, "fired", password, "DO 1"))
+		w.restores.Add(1)
+		w.failOver(t)
+		w.awaitDeletions(t)
+		g.Expect(w.as(t, "fired", password, "DO 1")).To(isDenied())
+	}
+	g.Expect(w.as(t, "rehired", rehiredPassword, "DO 1")).To(gomega.Succeed())
+	g.Expect(w.as(t, "reused", "manual", "DO 1")).To(gomega.Succeed())
 }

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 	"time"
 
@@ -27,7 +28,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
-// This file drops the accounts of recorded deletions once their cluster has a primary.
+// This file drops the accounts of recorded deletions once their cluster has a primary, and again after a restore.
 
 // dropInterval is the delay between attempts.
 const dropInterval = 2 * time.Second
@@ -69,20 +70,24 @@ func (d dropper) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Resu
 	return ctrl.Result{}, nil
 }
 
-// dropAll returns what remains to be done. An account that MySQL refuses to drop does not spare the others.
-func (k kind) dropAll(ctx context.Context, primary sqlobject.Primary, list deletions) (left deletions, first error) {
+// dropAll returns the updated list. It begins with the newest deletions, whose accounts a restore has most likely
+// brought back. An account that MySQL refuses to drop does not spare the others.
+func (k kind) dropAll(ctx context.Context, primary sqlobject.Primary, list deletions) (_ deletions, first error) {
 	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
 	defer cancel()
-	left = list
-	for _, one := range list {
+	list, timeline := slices.Clone(list), primary.Term.GetClusterUid()
+	for i, one := range slices.Backward(list) {
+		if !one.isDue(timeline) {
+			continue
+		}
 		err := k.dropDeleted(ctx, primary, one)
 		if first = cmp.Or(first, err); err == nil {
-			left = left.without(one.account)
+			list[i].Timeline = timeline
 		} else if status.Code(err) != codes.Aborted {
 			break
 		}
 	}
-	return left, first
+	return list, first
 }
 
 // dropDeleted returns nil if another attempt would change nothing.

@@ -70,7 +70,7 @@ type world struct {
 	accounts  wire.AccountsClient
 	initial   wire.InitialSQLClient
 
-	epoch, writes atomic.Int64
+	epoch, restores, writes atomic.Int64
 	// refusal is returned in place of running a request, and lostReply after running it.
 	refusal, lostReply atomic.Pointer[error]
 	// clusterDeleting makes uncached reads show the cluster as being deleted.
@@ -125,7 +125,8 @@ func (w *world) runService(t *testing.T, m *mysqld.Server, role wire.Role) (comp
 		sets := &wire.GTIDs{}
 		_ = observer.QueryRowContext(t.Context(), "SELECT @@gtid_executed").Scan(&sets.Executed) // fails when the test ends
 		return &wire.Snapshot{
-			Marker: &wire.Marker{Role: role, Open: true, Epoch: w.epoch.Load()}, Server: &wire.Server{Open: true, StartId: "1"}, Gtid: sets,
+			Marker: &wire.Marker{Role: role, Open: true, Epoch: w.epoch.Load(), ClusterUid: w.timeline()},
+			Server: &wire.Server{Open: true, StartId: "1"}, Gtid: sets,
 		}, nil
 	}}
 	done := make(chan error)
@@ -276,12 +277,14 @@ func (w *world) patch(t *testing.T, object client.Object, patch string) error {
 	return w.Patch(t.Context(), object, client.RawPatch(types.MergePatchType, []byte(patch)))
 }
 
+func (w *world) timeline() string { return fmt.Sprint("timeline-", w.restores.Load()) }
+
 // failOver starts a new epoch, which makes the controllers check every object.
 func (w *world) failOver(t *testing.T) {
 	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{}
 	must(t, w.Get(t.Context(), w.key("db"), cluster))
-	cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Primary: "db-0", Epoch: w.epoch.Add(1)}
+	cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true, Primary: "db-0", Epoch: w.epoch.Add(1), ClusterUID: w.timeline()}
 	cluster.Status.Instances = []mysqlv1.InstanceStatus{{Name: "db-0"}}
 	meta.SetStatusCondition(&cluster.Status.Conditions, metav1.Condition{Type: "Available", Status: metav1.ConditionTrue, Reason: "PrimaryOpen"})
 	must(t, w.Status().Update(t.Context(), cluster))

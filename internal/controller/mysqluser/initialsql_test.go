@@ -32,7 +32,7 @@ func (w *world) serveInitialSQL(t *testing.T, rpc *grpc.Server, db *sql.DB) {
 	go func() {
 		done <- registration.Component.Run(t.Context(), component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) {
 			return &wire.Snapshot{
-				Marker: &wire.Marker{Role: wire.Role_ROLE_PRIMARY, Open: true, Epoch: w.epoch.Load()}, Server: &wire.Server{Open: true},
+				Marker: &wire.Marker{Role: wire.Role_ROLE_PRIMARY, Open: true, Epoch: w.epoch.Load(), ClusterUid: w.timeline()}, Server: &wire.Server{Open: true},
 			}, nil
 		}})
 	}()

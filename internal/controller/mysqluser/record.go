@@ -41,7 +41,14 @@ func accountOf(user *mysqlv1.MySQLUser) account {
 type deletion struct {
 	account
 	Time metav1.Time `json:"time"`
+	// Timeline is the data in which the account was last dropped, if any. A restore starts another, which may have the
+	// account again.
+	Timeline string `json:"timeline,omitempty"`
 }
+
+func (d deletion) wasDropped() bool { return d.Timeline != "" }
+
+func (d deletion) isDue(timeline string) bool { return !d.wasDropped() || d.Timeline != timeline }
 
 // deletions is sorted by age, oldest first.
 type deletions []deletion
@@ -54,15 +61,22 @@ func (d deletions) without(a account) deletions {
 	return slices.DeleteFunc(slices.Clone(d), func(one deletion) bool { return one.account == a })
 }
 
+// encode omits the oldest deletions that were carried out if the list is too long.
 func (d deletions) encode() (string, error) {
-	text, err := json.Marshal(d)
-	if err != nil {
-		return "", fmt.Errorf("encode the deleted accounts: %w", err)
+	for {
+		text, err := json.Marshal(d)
+		if err != nil {
+			return "", fmt.Errorf("encode the deleted accounts: %w", err)
+		}
+		if len(text) <= maxRecord {
+			return string(text), nil
+		}
+		oldest := slices.IndexFunc(d, deletion.wasDropped)
+		if oldest < 0 {
+			return "", errRecordFull
+		}
+		d = d.without(d[oldest].account)
 	}
-	if len(text) > maxRecord {
-		return "", errRecordFull
-	}
-	return string(text), nil
 }
 
 // record is the stored list. secret does not exist if the cluster's data does not.
@@ -112,13 +126,13 @@ func (k kind) updateRecord(ctx context.Context, cluster client.ObjectKey, change
 }
 
 // RecordDeletion implements sqlobject.Recorder.
-func (k kind) RecordDeletion(ctx context.Context, user *mysqlv1.MySQLUser) (recorded bool, err error) {
+func (k kind) RecordDeletion(ctx context.Context, user *mysqlv1.MySQLUser, timeline string) (recorded bool, err error) {
 	err = k.updateRecord(ctx, clusterOf(user), func(r record) (deletions, error) {
 		if recorded = exists(r.secret); !recorded {
 			return nil, nil
 		}
 		a := accountOf(user)
-		return append(r.without(a), deletion{account: a, Time: *user.DeletionTimestamp}), nil
+		return append(r.without(a), deletion{account: a, Time: *user.DeletionTimestamp, Timeline: timeline}), nil
 	})
 	return recorded && err == nil, err
 }

@@ -135,6 +135,14 @@ type attempt struct {
 	// failure is nil if no other attempt is needed. wait is true if the object stays for one.
 	failure *NotReadyError
 	wait    bool
+	// timeline is the data in which the attempt has taken effect, or "".
+	timeline string
+}
+
+// isRecordable reports whether to record the deletion now. It then no longer needs its object, which therefore waits
+// only for a primary that should respond.
+func (a attempt) isRecordable(hasPrimary bool) bool {
+	return a.timeline != "" || a.failure != nil && (!a.wait || !hasPrimary)
 }
 
 // drop returns the final outcome, or the state to report until the next attempt.
@@ -143,10 +151,9 @@ func (r *Reconciler[T]) drop(ctx context.Context, s *scope[T]) (outcome events.E
 		return events.NotDropped(s.Name, cause), nil
 	}
 	a := r.tryDrop(ctx, s)
-	// A recorded deletion does not need its object, so that waits only for a primary that should respond.
-	if recorder, ok := r.Kind.(Recorder[T]); ok && a.failure != nil && (!a.wait || unavailable(s.Cluster.Name, s.cluster) != "") {
-		switch recorded, err := recorder.RecordDeletion(ctx, s.object); {
-		case recorded:
+	if recorder, ok := r.Kind.(Recorder[T]); ok && a.isRecordable(unavailable(s.Cluster.Name, s.cluster) == "") {
+		switch recorded, err := recorder.RecordDeletion(ctx, s.object, a.timeline); {
+		case recorded && a.timeline == "":
 			return events.DropPostponed(s.Name, a.failure.Message), nil
 		case err != nil && r.failingFor(s.object, err) < dropTimeout+recordTimeout:
 			return outcome, &NotReadyError{mysqlv1.ReasonApplyFailed, "record the deletion: " + err.Error()}
@@ -168,10 +175,10 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) attempt {
 		err = r.Kind.Drop(ctx, s.object, primary)
 	}
 	if err == nil {
-		return attempt{outcome: events.Dropped(s.Name)}
+		return attempt{outcome: events.Dropped(s.Name), timeline: primary.Term.GetClusterUid()}
 	}
 	if retained, ok := errors.AsType[*RetainedError](err); ok {
-		return attempt{outcome: events.NotDropped(s.Name, retained.Cause)}
+		return attempt{outcome: events.NotDropped(s.Name, retained.Cause), timeline: primary.Term.GetClusterUid()}
 	}
 	failure, _ := explain(err, s.Cluster.Name)
 	if failure == nil {
@@ -180,7 +187,9 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) attempt {
 	if failure.Reason == mysqlv1.ReasonNameTaken {
 		return attempt{outcome: events.NotDropped(s.Name, "it does not belong to this namespace")}
 	}
-	return attempt{events.NotDropped(s.Name, failure.Message+"; drop it with SQL"), failure, r.failingFor(s.object, err) < dropTimeout}
+	return attempt{
+		outcome: events.NotDropped(s.Name, failure.Message+"; drop it with SQL"), failure: failure, wait: r.failingFor(s.object, err) < dropTimeout,
+	}
 }
 
 func (r *Reconciler[T]) awaitDrop(ctx context.Context, s *scope[T], state *NotReadyError) (ctrl.Result, error) {

@@ -28,10 +28,11 @@ type Kind[T client.Object] interface {
 	DeleteChildren(ctx context.Context, object T) error
 }
 
-// Recorder is a Kind that can carry out a deletion after the object is gone.
+// Recorder is a Kind that can carry out a deletion after the object is gone, and repeat it after a restore.
 type Recorder[T client.Object] interface {
-	// RecordDeletion stores the deletion. It returns false if the cluster has no data in which to carry it out.
-	RecordDeletion(ctx context.Context, object T) (bool, error)
+	// RecordDeletion stores the deletion, with the timeline in which it was carried out or "". It returns false if the
+	// cluster has no data in which to carry it out.
+	RecordDeletion(ctx context.Context, object T, timeline string) (bool, error)
 }
 
 // Description is an object's spec with its defaults, and its status.
