@@ -215,6 +215,12 @@ type ClusterRestoreStatus struct {
 	// +optional
 	Message string `json:"message,omitempty"`
 
+	// finding is set while the verified data may differ from the source's, and waits to be accepted. It is the value for
+	// the annotation mysql.keelson.dev/accept. The message names the tables and the object to annotate.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Finding string `json:"finding,omitempty"`
+
 	// progress of the step.
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`

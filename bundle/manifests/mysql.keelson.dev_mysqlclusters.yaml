@@ -5237,6 +5237,12 @@ spec:
                       it has been closed to writes.
                     maxLength: 65536
                     type: string
+                  finding:
+                    description: |-
+                      finding is set while the verified data may differ from the source's, and waits to be accepted. It is the value for
+                      the annotation mysql.keelson.dev/accept. The message names the tables and the object to annotate.
+                    maxLength: 64
+                    type: string
                   from:
                     description: from is the storage path and the target, with backupRef
                       resolved.

@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f083b9ae3a789b190f1d3ab0875912b19a235e09cc8daacdfee4c04d08339949
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:b540a3d2aad1dcbeb5d2250eaed67fcf7901a6184553c602c0fe4b30e53384a1
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6705,7 +6705,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:f083b9ae3a789b190f1d3ab0875912b19a235e09cc8daacdfee4c04d08339949
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:b540a3d2aad1dcbeb5d2250eaed67fcf7901a6184553c602c0fe4b30e53384a1
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -41,7 +41,7 @@ func addBackupControllers(mgr ctrl.Manager, shared *mysqlcluster.Reconciler, poo
 	backups := &backup.Reconciler{Runner: runner, Platform: shared.Platform, Events: shared.Events, Clock: shared.Clock}
 	clusters := &clusterbackup.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,
-		Instances: pool,
+		Instances: pool, Reports: pool,
 	}
 	schedules := &backupschedule.Reconciler{
 		Runner: runner, Platform: shared.Platform, Events: shared.Events, Metrics: backupMetrics, Clock: shared.Clock,

@@ -138,6 +138,7 @@ func TestBackupWithoutWaitPrintsGeneratedName(t *testing.T) {
 }
 
 func TestBackupAndRestoreFailWithCause(t *testing.T) {
+	const asks = "reason: AcceptanceRequired, message: t may differ}]"
 	for _, c := range []struct{ args, status, want string }{
 		{"backup orders", statusFailed, "failed: the bucket does not exist"},
 		{"backup orders --name b --timeout 1s", statusUploading, "kubectl get -n shop mysqlbackup b --watch"},
@@ -145,6 +146,8 @@ func TestBackupAndRestoreFailWithCause(t *testing.T) {
 		{"restore orders --latest --to copy", `restore: {step: Failed, message: wrong key}`, "failed: wrong key"},
 		{"restore orders --latest --to copy", `conditions: [{reason: InvalidSpec, message: bad spec}]`, "failed: bad spec"},
 		{"restore orders --latest --to copy", statusAvailable, "nothing was restored"},
+		{"restore orders --latest --to copy", "restore: {step: Preparing}, conditions: [{type: Available, " + asks, "your decision: t may differ"},
+		{"restore orders --latest --yes", "phase: Running, progress: {stage: Serving}, conditions: [{type: Complete, " + asks, "your decision: t may differ"},
 		{"restore orders --latest --to orders", "", "already exists"},
 	} {
 		script := statusScript{statuses: []string{c.status}}

@@ -116,7 +116,9 @@ func (l *progressLine) replace(next operationState, now time.Time) bool {
 func phaseState(phase mysqlv1.OperationPhase, p *mysqlv1.Progress, conditions []metav1.Condition) operationState {
 	var message string
 	if c := meta.FindStatusCondition(conditions, string(mysqlv1.ConditionComplete)); c != nil {
-		message = c.Message
+		if message = c.Message; c.Reason == string(mysqlv1.ReasonAcceptanceRequired) {
+			return operationState{phase: phase, message: message, awaitsUser: true}
+		}
 	}
 	if line := renderProgress(p); phase == mysqlv1.OperationRunning && line != "" {
 		return operationState{phase: phase, message: line, stage: p.Stage}

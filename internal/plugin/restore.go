@@ -40,7 +40,10 @@ and then every instance is restarted. With --to, a new cluster is created and th
 cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy.
 
 --backup alone restores the end of that backup. With --time, --gtid or --before-gtid it selects the backup to start
-from. Interrupting the command does not stop the restore.`,
+from. Interrupting the command does not stop the restore.
+
+If restored tables may differ from their originals, the restore waits. The command then names them, prints the command
+that accepts them, and exits with an error, also with --yes.`,
 		Example: `  kubectl mysql restore my-cluster --time 2026-12-01T10:15:00Z
   kubectl mysql restore my-cluster --before-gtid 3e11fa47-71ca-11e1-9e33-c80aa9429562:1042 --yes
   kubectl mysql restore my-cluster --latest --to my-copy

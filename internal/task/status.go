@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/kube/finding"
 )
 
 // Stages of a task.
@@ -91,6 +92,8 @@ type RestoreResult struct {
 	Tables int `json:"tables,omitempty"`
 	// Warning names the backups that could not be used, and what may make the cluster answer differently than the source.
 	Warning string `json:"warning,omitempty"`
+	// Finding names the tables whose rows may differ from the source's. They must not be used until it is accepted.
+	Finding finding.Finding `json:"finding,omitzero"`
 
 	Timing RestoreTiming `json:"timing,omitzero"`
 }
@@ -165,6 +168,7 @@ func (s Status) shortened(limit int) Status {
 	if s.Restore != nil {
 		r := *s.Restore
 		r.GTIDSet, r.Warning = truncate(r.GTIDSet, limit), truncate(r.Warning, limit)
+		r.Finding.Message = truncate(r.Finding.Message, limit)
 		s.Restore = &r
 	}
 	return s

@@ -11,6 +11,9 @@ const (
 
 // Stages of KindTables after those of a restore.
 const (
+	// StageAwaitingAcceptance lasts until Tables.AcceptFile holds the ID of RestoreResult.Finding.
+	StageAwaitingAcceptance = "AwaitingAcceptance"
+
 	StageCopying    = "Copying"
 	StageComparing  = "Comparing"
 	StagePublishing = "Publishing"
@@ -31,6 +34,8 @@ type Tables struct {
 	CapacityBytes int64 `json:"capacityBytes,omitempty"`
 	// PasswordFile holds the password of naming.AccountLoader.
 	PasswordFile string `json:"passwordFile,omitempty"`
+	// AcceptFile holds the ID of the finding that the user has accepted.
+	AcceptFile string `json:"acceptFile,omitempty"`
 }
 
 // Object is a table, or a whole database if Table is empty. An empty AsDatabase or AsTable keeps the name.

@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
@@ -39,15 +40,39 @@ func (w *restoration) warnAboutNumbers(ctx context.Context, db *sql.DB) error {
 			return fmt.Errorf("check the row numbers of %s: %w", t.Quoted(), err)
 		}
 		if !equal {
-			w.Log.Info("A table may have been renumbered", "warning", "the rows of "+t.Quoted()+" may have other AUTO_INCREMENT values")
+			w.mayDiffer(causeNumbers, t.Quoted(), t.GTID)
 			names = append(names, t.Quoted())
 		}
 	}
+	inBackup, err := w.numberedInBackup(ctx, db)
+	if err != nil {
+		return err
+	}
+	for _, check := range inBackup {
+		w.mayDiffer(causeNumbers, check.Table, check.GTID)
+		names = append(names, check.Table)
+	}
+	slices.Sort(names)
 	if len(names) > 0 {
 		w.warn("the rows of " + someOf(names) + " may have other AUTO_INCREMENT values than they had, and later changes may have reached " +
 			"other rows, because MySQL does not log the numbers that ALTER TABLE assigns; check them, or use a backup from after that statement")
 	}
 	return nil
+}
+
+// numberedInBackup returns the comparisons that have failed in the replay although their ALTER TABLE was not replayed.
+// The backup was then taken from a replica that had other numbers and had not been compared yet.
+func (w *restoration) numberedInBackup(ctx context.Context, db *sql.DB) (checks []autonumber.Check, _ error) {
+	if w.failedChecks == nil {
+		return nil, nil
+	}
+	failed, err := autonumber.FailedChecks(ctx, db)
+	for check := range failed {
+		if !w.failedChecks[check] && !slices.ContainsFunc(w.numbered, func(t autonumber.Table) bool { return t.GTID == check.GTID }) {
+			checks = append(checks, check)
+		}
+	}
+	return checks, err
 }
 
 // warnAboutReplay names the objects that binlogs do not reproduce exactly.
@@ -56,6 +81,9 @@ func (w *restoration) warnAboutReplay(ctx context.Context, db *sql.DB) error {
 		return nil
 	}
 	columns, errColumns := inexact.ZonedColumns(ctx, db)
+	for _, column := range columns {
+		w.mayDiffer(causeZone, identifier.Quote(column[:2]...), column[2])
+	}
 	if names := quoteAll(columns); len(names) > 0 {
 		w.Log.Info("Generated columns depend on the time zone", "columns", names)
 		w.warnings = append(w.warnings, "if a client has written with another time_zone than the default since the backup, the generated columns "+

@@ -104,7 +104,7 @@ func (w *restoration) fallBack(ctx context.Context, request plan.Request, unusab
 	if w.plan, err = plan.Fallback(planStore(ctx, w.repo), timelines, request, w.plan, unusable); err != nil {
 		return err
 	}
-	w.warnings, w.numbered = nil, nil
+	w.warnings, w.numbered, w.failedChecks, w.differences = nil, nil, nil, nil
 	return os.RemoveAll(w.directory)
 }
 

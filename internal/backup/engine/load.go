@@ -153,6 +153,9 @@ func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, backup plan
 	if backup.ExactRows && len(recomputed) > 0 {
 		w.warn("stored generated columns of " + someOf(recomputed) + " may differ, because MySQL computes them again in the time zone " +
 			zone + " when it rebuilds the indexes of these tables")
+		for _, table := range recomputed {
+			w.mayDiffer(causeRebuild, table, "")
+		}
 	}
 	tables, err := queryStrings(ctx, db, selected)
 	session := `SET SESSION sql_mode = 'NO_AUTO_VALUE_ON_ZERO,ALLOW_INVALID_DATES', foreign_key_checks = 0, time_zone = ` + mysql.Quote(zone)
@@ -161,6 +164,7 @@ func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, backup plan
 			// The rows are complete, and a failed ALTER TABLE leaves them as they are.
 			w.warn(fmt.Sprintf("the full-text indexes or generated columns of %s may differ from the source's, because "+
 				"rebuilding the table failed: %v", table, err))
+			w.mayDiffer(causeRebuild, table, "")
 		}
 	}
 	return err

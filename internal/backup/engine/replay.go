@@ -73,6 +73,11 @@ func (r *replayer) apply(ctx context.Context, db *sql.DB, stage plan.Stage, batc
 	if err != nil {
 		return err
 	}
+	if r.failedChecks == nil {
+		if r.failedChecks, err = autonumber.FailedChecks(ctx, db); err != nil {
+			return err
+		}
+	}
 	began := time.Now()
 	applied, err := replay.Replay{
 		DB: db, Datadir: r.directory, Wanted: r.needed, BatchBytes: batchBytes,

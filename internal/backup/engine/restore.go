@@ -29,6 +29,9 @@ type restoration struct {
 	timing   task.RestoreTiming
 	// numbered are the tables to which the replay has added AUTO_INCREMENT values.
 	numbered []autonumber.Table
+	// failedChecks are the comparisons of numbered rows that had failed before the replay. It is nil until then.
+	failedChecks map[autonumber.Check]bool
+	differences  []difference
 	// usedSnapshot is true once the data of a work volume from a snapshot has been taken, and snapshotRejection is why
 	// the restore then had to look for another base.
 	usedSnapshot      bool

@@ -48,6 +48,9 @@ func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server)
 		return err
 	}
 	w.Report.Update(func(s *task.Status) { s.Restore = result })
+	if err := w.awaitAcceptance(ctx, result.Finding); err != nil {
+		return err
+	}
 	config := mysql.NewConfig()
 	config.Net, config.Addr, config.User, config.Passwd = "unix", server.Socket, naming.AccountManager, server.Password
 	db, err := tables.Open(config)

@@ -262,8 +262,9 @@ func TestDrillsReportTheirResult(t *testing.T) {
 	e.wantNoJob()
 
 	startDrill()
-	e.finish(task.Status{Restore: &task.RestoreResult{Tables: 12}})
+	e.finish(task.Status{Restore: &task.RestoreResult{Tables: 12, Finding: renumbered}})
 	e.wantCluster(mysqlv1.ConditionBackupVerified, mysqlv1.ReasonDrillSucceeded, "12 tables")
+	e.wantCluster(mysqlv1.ConditionBackupVerified, mysqlv1.ReasonDrillSucceeded, renumbered.Message)
 	verified := e.cluster()
 	e.after(time.Second)
 	if verified.Status.Backup.LastVerifiedTime == nil || e.cluster().ResourceVersion != verified.ResourceVersion {

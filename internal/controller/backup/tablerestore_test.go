@@ -104,6 +104,7 @@ func TestTableRestoreCompletesAndDropsItsStaging(t *testing.T) {
 	want := &task.Tables{
 		Prefix: naming.StagingPrefix(string(e.undo().UID)), Attempt: 1, ClusterUID: "t1", CapacityBytes: 1 << 30,
 		Objects: []task.Object{{Database: "app", Table: "$(t)", AsTable: "u"}}, PasswordFile: "/etc/keelson/loader/loader-password",
+		AcceptFile: "/etc/keelson/accept/finding",
 	}
 	if diff := cmp.Diff(want, work.Tables); diff != "" || work.Restore.Time.Year() != 2020 || work.Restore.Current != "t1" {
 		t.Errorf("the task has the point %+v, and (-want +got):\n%s", work.Restore, diff)

@@ -127,6 +127,8 @@ func (s *state) fullBackupNeeded() string {
 		return "the newest full backup is of the MySQL series before the upgrade"
 	case s.hasGap():
 		return "the binlog archive has a gap"
+	case s.replaysNumbering():
+		return "an ALTER TABLE has numbered existing rows, which the binlogs do not reproduce exactly"
 	case s.storeIsFull():
 		return "the storage path is full, and a backup begins with retention"
 	}

@@ -51,6 +51,8 @@ type Reconciler struct {
 	Clock    clock.PassiveClock
 	// Instances receives the binlog hold. If it is nil, no hold is sent.
 	Instances BinlogHolder
+	// Reports may be nil.
+	Reports Reports
 
 	// rangeWritten maps the key of a cluster to the time at which its recoverable range was last written.
 	rangeWritten sync.Map
@@ -207,6 +209,7 @@ func (r *Reconciler) observe(ctx context.Context, s *state) error {
 	}
 	err = errors.Join(r.observeArchiver(ctx, s), r.observeInspection(ctx, s), r.observeDrill(ctx, s))
 	s.applyEvidence()
+	r.observeNumbered(s)
 	return err
 }
 

@@ -57,6 +57,9 @@ func (s *state) recordDrill(o taskpod.Observation, completed *metav1.Time) {
 			s.status.DrillTiming = taskpod.Timing(result.Timing)
 			message = fmt.Sprintf("the latest point was restored from backup %s and %d tables were checked",
 				result.SnapshotID, result.Tables)
+			if result.Finding.ID != "" {
+				message += "; a restore of it would wait for you to accept that " + result.Finding.Message
+			}
 		}
 		s.status.LastVerifiedTime = completed
 		s.drillResult = &kube.Condition{

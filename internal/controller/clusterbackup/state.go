@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/support/schedule"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -51,6 +52,8 @@ type state struct {
 	inspectionDue   bool
 	createFailure   error
 
+	// numbered are the statements that a full backup must contain.
+	numbered gtid.Set
 	// yieldsTo is the Job for which the archiver is stopped, or "".
 	yieldsTo string
 

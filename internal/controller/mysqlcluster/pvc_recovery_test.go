@@ -77,6 +77,11 @@ func TestRecoveryAdoptsOnlyItsOwnData(t *testing.T) {
 	c.Spec.Bootstrap = &mysqlv1.BootstrapSpec{Recovery: recoveryTo(early)}
 	e.create(c)
 	e.mustSettle()
+	c = e.get()
+	c.Status.Restore = &mysqlv1.ClusterRestoreStatus{Step: mysqlv1.RestorePreparing, Source: "192.0.2.1:3306", Finding: "tables-1"}
+	e.must(e.api.Status().Update(t.Context(), c))
+	e.mustSettle()
+	e.mustBe(mysqlv1.ConditionAvailable, metav1.ConditionFalse, mysqlv1.ReasonAcceptanceRequired)
 	e.load("")
 	first := e.get().Status.HA.ClusterUID
 	if e.load("undo"); e.get().Status.HA.ClusterUID == first {

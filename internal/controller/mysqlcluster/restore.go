@@ -130,6 +130,9 @@ func awaitRestoredData(cluster *mysqlv1.MySQLCluster, d planner.Decision) planne
 	if restore.Step == mysqlv1.RestoreFailed {
 		wait.Reason, wait.Progressing = planner.Reason(mysqlv1.ReasonRestoreFailed), false
 	}
+	if restore.Finding != "" {
+		wait.Reason, wait.Progressing = planner.Reason(mysqlv1.ReasonAcceptanceRequired), false
+	}
 	return wait
 }
 

@@ -139,7 +139,7 @@ func (r *Reconciler) advance(ctx context.Context, s *state) error {
 	if err != nil {
 		return err
 	}
-	s.progress = taskpod.Progress(f.Job.Status.Progress)
+	s.progress, f.Unaccepted = taskpod.Progress(f.Job.Status.Progress), s.unaccepted(f.Job)
 	return r.store(ctx, s, Advance(s.cluster.Status, f))
 }
 
@@ -164,7 +164,8 @@ func (r *Reconciler) store(ctx context.Context, s *state, status mysqlv1.MySQLCl
 }
 
 func beginsStep(before, now *mysqlv1.ClusterRestoreStatus) bool {
-	return now != nil && (before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC || before.Attempts != now.Attempts)
+	return now != nil && (before == nil || before.ID != now.ID || before.Step != now.Step || before.PVC != now.PVC ||
+		before.Attempts != now.Attempts || now.Finding != "" && before.Finding != now.Finding)
 }
 
 func stepEvent(r *mysqlv1.ClusterRestoreStatus) events.Event {
@@ -173,6 +174,9 @@ func stepEvent(r *mysqlv1.ClusterRestoreStatus) events.Event {
 	}
 	if r.Step == mysqlv1.RestoreDone {
 		return events.RestoreCompleted()
+	}
+	if r.Finding != "" {
+		return events.AcceptanceRequired(r.Message)
 	}
 	return events.Restoring(string(r.Step), r.Message)
 }

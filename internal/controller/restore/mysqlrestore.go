@@ -95,6 +95,9 @@ func progressOf(status mysqlv1.MySQLClusterStatus, others operation.Set) report 
 	switch {
 	case status.Restore.Step == mysqlv1.RestoreFailed:
 		return failure("%s", status.Restore.Message)
+	case status.Restore.Finding != "":
+		running.reason = mysqlv1.ReasonAcceptanceRequired
+		return running
 	case status.Restore.Step != mysqlv1.RestoreDone:
 		return running
 	case others.Has(operation.Hibernation):

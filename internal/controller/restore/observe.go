@@ -59,12 +59,22 @@ func load(ctx context.Context, reader client.Reader, key client.ObjectKey) (*sta
 	return s, s.loadApplied(ctx, reader)
 }
 
+// current returns the MySQLRestore that the cluster's status describes, or nil.
+func (s *state) current() *mysqlv1.MySQLRestore {
+	for _, restore := range s.restores {
+		if string(restore.UID) == s.cluster.Status.Restore.ID {
+			return restore
+		}
+	}
+	return nil
+}
+
 func (r *Reconciler) observe(ctx context.Context, s *state) (f Facts, err error) {
 	cluster := s.cluster
 	restore := cluster.Status.Restore
 	f = Facts{Now: r.Clock.Now(), Requested: r.Clock.Now(), Canceled: !site.WantsRebuild(cluster), PrimaryLost: lacksPrimary(cluster)}
-	if at := slices.IndexFunc(s.restores, func(one *mysqlv1.MySQLRestore) bool { return string(one.UID) == restore.ID }); at >= 0 {
-		f.Requested, f.Canceled = s.restores[at].CreationTimestamp.Time, false
+	if current := s.current(); current != nil {
+		f.Requested, f.Canceled = current.CreationTimestamp.Time, false
 	}
 	if cluster.DeletionTimestamp != nil && restore.Name != "" && restore.Step != mysqlv1.RestoreLoading {
 		f.Obstacle = CutoverObstacle(cluster, nil, nil, f.Now) // it aborts the restore, so no Job is created

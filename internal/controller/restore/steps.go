@@ -57,6 +57,8 @@ type Facts struct {
 	Pods []string
 	// Obstacle is what keeps an in-place restore from stopping the instances.
 	Obstacle Obstacle
+	// Unaccepted is what keeps the verified data from being used.
+	Unaccepted Unaccepted
 }
 
 // verified reports whether the Job offers the restored data.
@@ -137,7 +139,10 @@ func (t transition) enter(step mysqlv1.RestoreStep, message string) {
 	}
 }
 
-func (t transition) say(message string) { t.restore.Message = kube.Truncate(message, maxMessage) }
+// say clears the finding, which has a meaning only with its own message.
+func (t transition) say(message string) {
+	t.restore.Message, t.restore.Finding = kube.Truncate(message, maxMessage), ""
+}
 
 // abort ends a restore that has replaced nothing. If instances were told to close or stop, a new revision makes them
 // refuse those commands should they arrive late.
@@ -207,17 +212,19 @@ func (t transition) prepare() {
 		t.reportJob()
 		return
 	}
-	result := t.Job.Status.Restore
+	result, earlier := t.Job.Status.Restore, r.Point
 	r.Point = &mysqlv1.RestorePoint{
 		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
 		DataBytes: result.DataBytes, Warning: kube.Truncate(result.Warning, maxMessage), Timing: taskpod.Timing(result.Timing),
 	}
 	switch {
-	case r.Name == "":
-		t.beginLoading()
-	case result.DataBytes+cloneOverhead > t.VolumeBytes:
+	case r.Name != "" && result.DataBytes+cloneOverhead > t.VolumeBytes:
 		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and create the "+
 			"MySQLRestore again", (result.DataBytes+cloneOverhead)>>20))
+	case t.Unaccepted.ID != "":
+		t.awaitAcceptance(earlier)
+	case r.Name == "":
+		t.beginLoading()
 	case t.Obstacle.Message != "":
 		t.awaitCutover()
 	case t.Archive != nil:
@@ -323,6 +330,11 @@ const (
 
 // load follows a Job that is replaced while the first instance needs it.
 func (t transition) load() {
+	if t.Unaccepted.ID != "" { // it may have started from another backup
+		t.restore.Source = ""
+		t.askUser()
+		return
+	}
 	t.restartHandover()
 	switch {
 	case t.served():

@@ -118,6 +118,18 @@ func TestVerifiedDataWaitsOnlyWhileItsObstacleAdvances(t *testing.T) {
 	}
 }
 
+func TestUnacceptedRestoreEndsInSpiteOfAnUnreachableJob(t *testing.T) {
+	f := serving()
+	f.Unaccepted.ID, f.Unaccepted.Message = "tables-1", "t may differ"
+	status := Advance(inPlace(mysqlv1.RestorePreparing), f)
+	status = Advance(status, Facts{Now: began.Add(time.Hour), Job: taskpod.Observation{Unreachable: "timeout"}})
+	f.Now = began.Add(25 * time.Hour)
+	got := Advance(status, f).Restore
+	if got.Step != mysqlv1.RestoreFailed || got.Finding != "" || !strings.HasSuffix(got.Message, "t may differ; the cluster's data was not changed") {
+		t.Errorf("got %+v", got)
+	}
+}
+
 func TestLoadingSaysWhatItWaitsFor(t *testing.T) {
 	status := inPlace(mysqlv1.RestoreLoading)
 	status.HA.Bootstrapping = "db-0"

@@ -166,7 +166,7 @@ func (r *Reconciler) advance(ctx context.Context, s *state) error {
 		}
 		if abort == "" || observed.Succeeded {
 			s.record(observed)
-			return nil
+			return r.passAcceptance(ctx, s, observed)
 		}
 	}
 	if abort != "" {

@@ -15,6 +15,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/finding"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -107,7 +108,10 @@ func (s *state) begin() {
 // record applies the state of the current attempt's Job.
 func (s *state) record(o taskpod.Observation) {
 	status, result := &s.restore.Status, cmp.Or(o.Status.Tables, &task.TablesResult{})
-	switch {
+	switch found := awaitedFinding(o); {
+	case found.Blocks(s.restore.Annotations):
+		status.Progress = taskpod.Progress(o.Status.Progress)
+		s.askUser(found.Request("MySQLTableRestore", s.restore.Namespace, s.restore.Name))
 	case !o.Finished:
 		status.Progress = cmp.Or(taskpod.Progress(o.Status.Progress), status.Progress)
 		s.wait(mysqlv1.ReasonRestoring, cmp.Or(o.Waiting, "the restore Job is running"))
@@ -124,6 +128,22 @@ func (s *state) record(o taskpod.Observation) {
 		status.Progress, status.RetryTime = nil, new(metav1.NewTime(s.now.Add(delay)))
 		s.wait(mysqlv1.ReasonRestoring, fmt.Sprintf("attempt %d failed and will be repeated: %s", status.Attempts, o.Status.Error))
 	}
+}
+
+// awaitedFinding returns the finding for whose acceptance a Job waits, if any.
+func awaitedFinding(o taskpod.Observation) finding.Finding {
+	if o.Finished || o.Status.Stage != task.StageAwaitingAcceptance || o.Status.Restore == nil {
+		return finding.Finding{}
+	}
+	return o.Status.Restore.Finding
+}
+
+func (s *state) askUser(request string) {
+	before := meta.FindStatusCondition(s.restore.Status.Conditions, string(mysqlv1.ConditionComplete))
+	if before == nil || before.Reason != string(mysqlv1.ReasonAcceptanceRequired) {
+		s.events = append(s.events, events.AcceptanceRequired(request))
+	}
+	s.wait(mysqlv1.ReasonAcceptanceRequired, request)
 }
 
 func (s *state) complete(result task.TablesResult, point *task.RestoreResult) {

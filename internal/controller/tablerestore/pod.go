@@ -99,3 +99,16 @@ func (r *Reconciler) startAttempt(ctx context.Context, s *state) (taskpod.Observ
 	}
 	return r.StartLoader(ctx, pod)
 }
+
+// passAcceptance lets a Job continue whose finding the user has accepted.
+func (r *Reconciler) passAcceptance(ctx context.Context, s *state, job taskpod.Observation) error {
+	found := awaitedFinding(job)
+	if found.ID == "" || found.Blocks(s.restore.Annotations) {
+		return nil
+	}
+	pod, err := taskpod.NewestPod(ctx, r.Uncached, s.restore.Namespace, backuppod.OwnerSelector(s.restore, task.KindTables))
+	if err != nil || pod == nil {
+		return err
+	}
+	return r.Annotate(ctx, pod, naming.AnnotationAccept, found.ID)
+}

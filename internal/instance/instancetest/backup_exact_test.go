@@ -52,6 +52,9 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 				t.Errorf("the restore of the %s backup has the warning %q, without %q", id, got.Warning, want)
 			}
 		}
+		if !strings.Contains(got.Finding.Message, "`app`.`ledger` may differ") || !strings.Contains(got.Finding.Message, "`app`.`odd`") {
+			t.Errorf("the restore of the %s backup has the finding %+v", id, got.Finding)
+		}
 		w.script("db-0", "XA COMMIT 'b', x'ff', 7; INSERT INTO app.odd (e) VALUES (2)")
 		app := w.connect("db-0")
 		app.expectRows("2,3,4")

@@ -3,11 +3,13 @@
 package instancetest
 
 import (
+	"os"
 	"strings"
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -48,8 +50,7 @@ func TestInvisibleKeysKeepRowNumbersEqual(t *testing.T) {
 func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)
-	k, app := w.tasks(), w.connect("db-0")
-	k.backup("physical", plan.Physical)
+	k, app := w.volumeTasks(), w.connect("db-0")
 
 	// Rows from one session have the same order everywhere.
 	const odd = "`it's ?`"
@@ -62,8 +63,15 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 			replica.query("SELECT COUNT(*) FROM mysql.keelson_row_checks") == "1"
 	})
 
+	// This lock delays the comparison until the replica has been backed up with its own numbers.
 	w.insertOutOfOrder(app)
+	delay, err := w.admin("db-0").db.BeginTx(t.Context(), nil)
+	w.must(err)
+	_, err = delay.ExecContext(t.Context(), "SELECT * FROM mysql.keelson_row_checks FOR UPDATE")
+	w.must(err)
 	app.exec(addNumbers)
+	k.backupFrom("db-1", "physical", plan.Physical)
+	w.must(delay.Rollback())
 	app.exec("UPDATE ledger SET v = 10 WHERE id = 2")
 	w.eventually("the replica has overwritten the other row, or has stopped", func() bool {
 		return w.admin("db-1").query("SELECT SUM(v) FROM app.ledger") == "12" || !w.snapshot("db-1").GetServer().GetApplierRunning()
@@ -80,7 +88,56 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	k.backup("incremental", plan.Incremental)
 	if got := k.run(k.drill(task.Restore{SnapshotID: "incremental"})); got.Error != "" {
 		t.Errorf("the comparison cannot be replayed: %s", got.Error)
-	} else if strings.Contains(got.Restore.Warning, odd) {
-		t.Errorf("a table that has passed its comparison is named: %s", got.Restore.Warning)
+	} else if found := got.Restore.Finding.Message; !strings.Contains(found, "rows of `app`.`ledger` may differ") {
+		t.Errorf("the backup of the replica has the finding %q", found)
+	}
+}
+
+func TestRestoreOfRenumberedRowsWaitsForTheUser(t *testing.T) {
+	w := newWorld(t, 1)
+	w.build(1)
+	k, app := w.volumeTasks(), w.connect("db-0")
+	awaitArchive := k.archive()
+	k.backupFrom("db-0", "before", plan.Physical)
+	w.script("db-0", "USE app; CREATE TABLE exact (v INT); INSERT INTO exact VALUES (1); ALTER TABLE exact ADD id SERIAL PRIMARY KEY")
+	w.insertOutOfOrder(app)
+	app.exec(addNumbers)
+	app.exec("DELETE FROM ledger WHERE id = 1")
+	w.eventually("both tables are compared", func() bool {
+		admin := w.admin("db-0")
+		return admin.try("DO (SELECT 1 FROM mysql.keelson_row_checks LIMIT 1)") == nil &&
+			admin.query("SELECT COUNT(*) FROM mysql.keelson_row_checks") == "2"
+	})
+	statement := w.admin("db-0").query("SELECT gtid FROM mysql.keelson_row_checks WHERE table_name LIKE '%ledger%'")
+	w.await("db-0", "it asks for a full backup", func(s *wire.Snapshot) bool { return s.GetNumbered() == statement })
+	awaitArchive()
+
+	restore := k.base
+	restore.Kind, restore.Restore = task.KindTables, &task.Restore{}
+	restore.Tables = &task.Tables{
+		Prefix: "_keelson_restore_test", Attempt: 1, ClusterUID: w.ha.uid, AcceptFile: w.file("tables-00000000"),
+		Objects:      []task.Object{{Database: database, AsDatabase: "copy"}},
+		PasswordFile: w.file(naming.LoaderPassword(w.secrets[naming.KeyClonePassword])),
+	}
+	report, _ := k.start(restore)
+	ended := func() bool { s := report.Status(); return s.Error != "" || s.Tables != nil && s.Tables.Tables > 0 }
+	w.eventually("the restore waits", func() bool { return report.Status().Stage == task.StageAwaitingAcceptance || ended() })
+	if ended() {
+		t.Fatalf("the restore did not wait: %+v", report.Status())
+	}
+	found := report.Status().Restore.Finding
+	if !strings.Contains(found.Message, "rows of `app`.`ledger` may differ") {
+		t.Errorf("the finding is %+v", found)
+	}
+	w.admin("db-0").expect("SHOW DATABASES WHERE `Database` RLIKE 'copy|keelson'", "")
+	w.must(os.WriteFile(restore.Tables.AcceptFile, []byte(found.ID), 0o600))
+	w.eventually("the restore ends", ended)
+	w.admin("db-0").expect("SELECT CONCAT(c.v, ' instead of ', a.v) FROM copy.ledger c, app.ledger a", "1 instead of 2")
+
+	k.backupFrom("db-0", "after", plan.Physical)
+	app.exec("INSERT INTO ledger (v) VALUES (3)")
+	awaitArchive()
+	if got := k.run(k.drill(task.Restore{})); got.Error != "" || got.Restore.Finding.ID != "" {
+		t.Errorf("after the next full backup: %s %+v", got.Error, got.Restore)
 	}
 }

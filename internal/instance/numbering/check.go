@@ -45,8 +45,8 @@ func compare(ctx context.Context, conn *sql.Conn, t autonumber.Table) error {
 	}
 	// A server without a binlog is restoring a backup. It must not fail, because it has no primary to clone.
 	_, err = conn.ExecContext(ctx, `UPDATE /* fails if the rows of this table differ from those of the primary */ `+checks+
-		` SET checksum_of_primary = IF(checksum_of_primary = ?, ?, IF(@@GLOBAL.log_bin, NULL, 'differs')) WHERE gtid = ? AND table_name = ?`,
-		sum, autonumber.Equal+sum, t.GTID, t.Quoted())
+		` SET checksum_of_primary = IF(checksum_of_primary = ?, ?, IF(@@GLOBAL.log_bin, NULL, ?)) WHERE gtid = ? AND table_name = ?`,
+		sum, autonumber.Equal+sum, autonumber.Differs, t.GTID, t.Quoted())
 	if err == nil {
 		err = checkWritable(ctx, conn)
 	}

@@ -8,10 +8,12 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -41,6 +43,8 @@ type watcher struct {
 	// missing holds the tables that did not exist in the last pass. They are dropped only after the binlog has been read
 	// once more, which may show that they were renamed.
 	missing []autonumber.Table
+	// reported is false if a comparison may have been committed since the last report.
+	reported bool
 }
 
 // Run implements component.Component.
@@ -68,7 +72,7 @@ func (w *watcher) pass(ctx context.Context, env component.Env, db *sql.DB) error
 		return nil
 	}
 	if id := snapshot.GetServer().GetStartId(); id != w.startID {
-		w.startID, w.progress = id, loadProgress(w.paths)
+		w.startID, w.progress, w.reported = id, loadProgress(w.paths), false
 	}
 	readErr := w.progress.read(w.paths)
 	if err := w.progress.store(w.paths); err != nil {
@@ -85,9 +89,25 @@ func (w *watcher) pass(ctx context.Context, env component.Env, db *sql.DB) error
 		if err != nil {
 			errs = append(errs, fmt.Errorf("table %s: %w", t.Quoted(), err))
 		}
+		w.reported = w.reported && !done
 		return done
 	})
-	return errors.Join(errs...)
+	return errors.Join(append(errs, w.report(ctx, env, db))...)
+}
+
+// report publishes the statements that the next full backup must contain. It waits for their comparison, because a
+// replica with other numbers could be the backup's donor until then.
+func (w *watcher) report(ctx context.Context, env component.Env, db *sql.DB) error {
+	if w.reported {
+		return nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, mysql.CallTimeout)
+	defer cancel()
+	gtids, err := autonumber.LastChecked(ctx, db)
+	if w.reported = err == nil; w.reported {
+		env.Report(func(r *server.Reports) { r.Numbered = strings.Join(gtids, ",") })
+	}
+	return err
 }
 
 // settle compares a table if this instance is the open primary. It reports whether the table needs no further check.
@@ -119,8 +139,7 @@ func settle(ctx context.Context, env component.Env, db *sql.DB, t autonumber.Tab
 		return false, err
 	}
 	env.Log.Info("Compared a table with the replicas, because an AUTO_INCREMENT column was added. A replica whose rows "+
-		"differ is re-cloned. Take a full backup, because replaying the statement may also number rows differently",
-		"table", t.Quoted())
+		"differ is re-cloned", "table", t.Quoted())
 	return true, nil
 }
 

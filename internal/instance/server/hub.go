@@ -36,6 +36,8 @@ type Reports struct {
 	TemporaryRoom int64
 	// NoRoomToApply is role.Engine.NoRoom.
 	NoRoomToApply string
+	// Numbered is wire.Snapshot.Numbered.
+	Numbered string
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -77,6 +79,7 @@ func (h *Hub) Reports() Reports {
 
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
+	s.Numbered = h.reports.Numbered
 	if s.GetServer() != nil {
 		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp || time.Now().Before(h.reports.ResizingUntil)
 	}

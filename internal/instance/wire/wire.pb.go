@@ -1043,8 +1043,11 @@ type Snapshot struct {
 	// clone_lacks_memory is true if the last clone of this instance was refused because of its own or its donor's memory
 	// limit. It stays true during a retry until the donor accepts. Releases before 0.6.0 do not send it.
 	CloneLacksMemory bool `protobuf:"varint,56,opt,name=clone_lacks_memory,json=cloneLacksMemory,proto3" json:"clone_lacks_memory,omitempty"`
-	unknownFields    protoimpl.UnknownFields
-	sizeCache        protoimpl.SizeCache
+	// numbered is a GTID set with each server's last statement that gave AUTO_INCREMENT values to existing rows. A replay
+	// of such a statement may give them others. Releases before 0.6.0 do not send it.
+	Numbered      string `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *Snapshot) Reset() {
@@ -1320,6 +1323,13 @@ func (x *Snapshot) GetCloneLacksMemory() bool {
 		return x.CloneLacksMemory
 	}
 	return false
+}
+
+func (x *Snapshot) GetNumbered() string {
+	if x != nil {
+		return x.Numbered
+	}
+	return ""
 }
 
 // CatchUp estimates how long the instance needs to apply what it has received.
@@ -2870,7 +2880,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x99\v\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xb5\v\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2908,7 +2918,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
 	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailed\x12\x1c\n" +
 	"\tadvancing\x187 \x01(\bR\tadvancing\x12,\n" +
-	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemoryB\t\n" +
+	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemory\x12\x1a\n" +
+	"\bnumbered\x18F \x01(\tR\bnumberedB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
 	"\aCatchUp\x12\"\n" +

@@ -5,9 +5,13 @@ package finding
 import (
 	"fmt"
 	"strings"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
+
+// Timeout is how long an operation on a serving cluster waits for the user. It holds back other operations meanwhile.
+const Timeout = 24 * time.Hour
 
 // maxMessage leaves room for the command in the message of a condition.
 const maxMessage = 640

@@ -6,10 +6,12 @@ import (
 	"context"
 	"database/sql"
 	"errors"
+	"fmt"
 
 	"github.com/go-sql-driver/mysql"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 const (
@@ -18,6 +20,8 @@ const (
 	// Equal precedes the checksum in that row if the server had the rows of the primary. Releases up to 0.4.0 wrote a
 	// single equals sign, also where a restore had other rows.
 	Equal = "=="
+	// Differs replaces the checksum if a restore had other rows.
+	Differs = "differs"
 )
 
 // Quoted returns the qualified name.
@@ -66,4 +70,35 @@ func isSettledAs(ctx context.Context, db Querier, t Table, pattern string) (bool
 		return false, nil
 	}
 	return settled, err
+}
+
+// Check is a row of Checks. Table is quoted.
+type Check struct{ GTID, Table string }
+
+// FailedChecks returns the comparisons that a restore has replayed on other rows. The result is never nil.
+func FailedChecks(ctx context.Context, db resultset.Querier) (map[Check]bool, error) {
+	rows, err := readChecks(ctx, db, `SELECT gtid, table_name FROM `+Checks+` WHERE checksum_of_primary = '`+Differs+`'`)
+	failed := map[Check]bool{}
+	for _, row := range rows {
+		failed[Check{row[0], row[1]}] = true
+	}
+	return failed, err
+}
+
+// LastChecked returns the GTID of the last statement of each server whose table has been compared.
+func LastChecked(ctx context.Context, db resultset.Querier) (gtids []string, _ error) {
+	rows, err := readChecks(ctx, db, `SELECT CONCAT(source, MAX(n)) FROM (SELECT REGEXP_REPLACE(gtid, '[0-9]+$', '') AS source,
+		CAST(SUBSTRING_INDEX(gtid, ':', -1) AS UNSIGNED) AS n FROM `+Checks+`) AS parts GROUP BY source`)
+	for _, row := range rows {
+		gtids = append(gtids, row[0])
+	}
+	return gtids, err
+}
+
+func readChecks(ctx context.Context, db resultset.Querier, query string) ([][]string, error) {
+	rows, err := resultset.Strings(ctx, db, query)
+	if err != nil && !IsMissing(err) {
+		return nil, fmt.Errorf("read %s: %w", Checks, err)
+	}
+	return rows, nil
 }

@@ -18,3 +18,8 @@ func RestoreCompleted() Event {
 func RestoreFailed(cause string) Event {
 	return warning(mysqlv1.ReasonRestoreFailed, "Restore", "The restore failed: %s", cause)
 }
+
+// AcceptanceRequired is recorded when verified data may differ from the source's, and a restore waits for the user.
+func AcceptanceRequired(request string) Event {
+	return warning(mysqlv1.ReasonAcceptanceRequired, "Restore", "The restore waits: %s", request)
+}

@@ -73,7 +73,7 @@ func (p Pod) layout() (*layout, error) {
 	l.addEnv(p.customization(), p.Platform.Proxy)
 	l.task.WorkDir = l.mountWork(p)
 	l.mount(naming.VolumeTmp, naming.PathTmp, emptyDir())
-	l.task.SnapshotsFile = l.mountSnapshots()
+	l.task.SnapshotsFile = l.mountAnnotation(volumeSnapshots, fileSnapshots, naming.AnnotationVolumeSnapshots)
 	if p.needsMySQL() {
 		l.mount(naming.VolumeBin, naming.PathBin, emptyDir())
 	}

@@ -21,13 +21,11 @@ const (
 	fileSnapshots   = "snapshots.json"
 )
 
-// mountSnapshots mounts naming.AnnotationVolumeSnapshots and returns the path of the file.
-func (l *layout) mountSnapshots() string {
-	annotation := &corev1.ObjectFieldSelector{
-		APIVersion: "v1", FieldPath: "metadata.annotations['" + naming.AnnotationVolumeSnapshots + "']",
-	}
-	source := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{Path: fileSnapshots, FieldRef: annotation}}}
-	return l.mount(volumeSnapshots, pathSecrets+volumeSnapshots, corev1.VolumeSource{DownwardAPI: source}) + "/" + fileSnapshots
+// mountAnnotation mounts an annotation of the pod, which the operator may change, and returns the path of the file.
+func (l *layout) mountAnnotation(volume, file, key string) string {
+	annotation := &corev1.ObjectFieldSelector{APIVersion: "v1", FieldPath: "metadata.annotations['" + key + "']"}
+	source := &corev1.DownwardAPIVolumeSource{Items: []corev1.DownwardAPIVolumeFile{{Path: file, FieldRef: annotation}}}
+	return l.mount(volume, pathSecrets+volume, corev1.VolumeSource{DownwardAPI: source}) + "/" + file
 }
 
 // SetSnapshots tells a pod or a pod template about the VolumeSnapshots. It does nothing for nil.

@@ -19,5 +19,8 @@ func (l *layout) addLoader(c *mysqlv1.MySQLCluster) {
 	}
 	tables := *l.task.Tables
 	tables.PasswordFile = l.mountKey("loader", naming.SecretLoader(c.Name), naming.KeyLoaderPassword)
+	if l.task.Kind == task.KindTables {
+		tables.AcceptFile = l.mountAnnotation("accept", "finding", naming.AnnotationAccept)
+	}
 	l.task.Tables = &tables
 }

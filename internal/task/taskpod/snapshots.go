@@ -10,6 +10,7 @@ import (
 
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -45,11 +46,16 @@ func (r Runner) listSnapshots(ctx context.Context, pod *backuppod.Pod) error {
 
 // Tell changes what a running pod knows about the VolumeSnapshots.
 func (r Runner) Tell(ctx context.Context, pod *corev1.Pod, snapshots task.Snapshots) error {
-	if pod.Annotations[naming.AnnotationVolumeSnapshots] == snapshots.Encode() {
+	return r.Annotate(ctx, pod, naming.AnnotationVolumeSnapshots, snapshots.Encode())
+}
+
+// Annotate sets an annotation that a running pod reads as a file.
+func (r Runner) Annotate(ctx context.Context, pod *corev1.Pod, key, value string) error {
+	if pod.Annotations[key] == value {
 		return nil
 	}
 	told := pod.DeepCopy()
-	backuppod.SetSnapshots(&told.ObjectMeta, &snapshots)
+	metav1.SetMetaDataAnnotation(&told.ObjectMeta, key, value)
 	err := r.Client.Patch(ctx, told, client.MergeFrom(pod), client.FieldOwner(naming.OwnerBackup))
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("annotate pod %s: %w", pod.Name, err)

@@ -5,6 +5,7 @@ package watchdog
 import (
 	"context"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -74,8 +75,8 @@ func (s *state) observe(next Sample, now time.Time) error {
 	next.SecondsLeft = 0 // it grows during a stall
 	// The count falls when a process exits. A restore that serves its data has finished, and waits for the instances.
 	moved := next.Transferred < s.last.Transferred || next.Transferred-s.last.Transferred >= minTransfer
-	// The wait for a snapshot has its own limit, because the storage system reports no progress.
-	waits := next.Stage == task.StageServing || next.Stage == task.StageAwaitingSnapshot
+	// The wait for a snapshot has its own limit, because the storage system reports no progress. So has that for the user.
+	waits := slices.Contains([]string{task.StageServing, task.StageAwaitingSnapshot, task.StageAwaitingAcceptance}, next.Stage)
 	if moved || next.Listed != s.last.Listed || next.Progress != s.last.Progress || waits {
 		s.last, s.advanced = next, now
 		return nil

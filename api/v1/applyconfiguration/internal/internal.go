@@ -425,6 +425,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: closedGTIDSet
       type:
         scalar: string
+    - name: finding
+      type:
+        scalar: string
     - name: from
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.RecoverySpec

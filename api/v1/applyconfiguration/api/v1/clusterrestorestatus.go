@@ -24,6 +24,9 @@ type ClusterRestoreStatusApplyConfiguration struct {
 	StepTime *metav1.Time `json:"stepTime,omitempty"`
 	// message describes the state of the step, or the cause of the failure.
 	Message *string `json:"message,omitempty"`
+	// finding is set while the verified data may differ from the source's, and waits to be accepted. It is the value for
+	// the annotation mysql.keelson.dev/accept. The message names the tables and the object to annotate.
+	Finding *string `json:"finding,omitempty"`
 	// progress of the step.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// attempts is the number of Jobs that have failed.
@@ -86,6 +89,14 @@ func (b *ClusterRestoreStatusApplyConfiguration) WithStepTime(value metav1.Time)
 // If called multiple times, the Message field is set to the value of the last call.
 func (b *ClusterRestoreStatusApplyConfiguration) WithMessage(value string) *ClusterRestoreStatusApplyConfiguration {
 	b.Message = &value
+	return b
+}
+
+// WithFinding sets the Finding field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Finding field is set to the value of the last call.
+func (b *ClusterRestoreStatusApplyConfiguration) WithFinding(value string) *ClusterRestoreStatusApplyConfiguration {
+	b.Finding = &value
 	return b
 }
 
