@@ -34,6 +34,9 @@ const (
 	// ReasonReplicationRevoked means that a client of a MySQLUser acknowledged commits as a semi-sync replica, so the
 	// account has lost REPLICATION SLAVE. Turn semi-sync off in that client, and then make any change to the spec.
 	ReasonReplicationRevoked Reason = "ReplicationRevoked"
+	// ReasonExpired means that spec.expiryTime of a MySQLUser has passed, so its account is locked. Set a later time, or
+	// delete the object.
+	ReasonExpired Reason = "Expired"
 )
 
 // Conditions of a MySQLUser in addition to Ready.

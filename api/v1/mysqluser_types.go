@@ -113,6 +113,14 @@ type MySQLUserSpec struct {
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Secret template",order=9,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	SecretTemplate *SecretTemplate `json:"secretTemplate,omitempty"`
+
+	// expiryTime is when the account is locked and its sessions end, in RFC 3339 format, for example
+	// 2027-03-01T18:00:00Z. A later time unlocks it again. By default the account does not expire.
+	// +kubebuilder:validation:MaxLength=40
+	// +kubebuilder:validation:Format=date-time
+	// +optional
+	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Expiry time",order=10,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:text"}
+	ExpiryTime string `json:"expiryTime,omitempty"`
 }
 
 // Privilege is a MySQL privilege in any letter case, for example SELECT or CREATE VIEW. ALL and ALL PRIVILEGES stand

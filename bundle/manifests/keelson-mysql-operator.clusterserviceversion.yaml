@@ -1365,6 +1365,13 @@ spec:
         path: secretTemplate
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
+      - description: |-
+          expiryTime is when the account is locked and its sessions end, in RFC 3339 format, for example
+          2027-03-01T18:00:00Z. A later time unlocks it again. By default the account does not expire.
+        displayName: Expiry time
+        path: expiryTime
+        x-descriptors:
+        - urn:alm:descriptor:com.tectonic.ui:text
       statusDescriptors:
       - description: name of the database or user in MySQL.
         displayName: Name in MySQL

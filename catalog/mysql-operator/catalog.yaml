@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:b540a3d2aad1dcbeb5d2250eaed67fcf7901a6184553c602c0fe4b30e53384a1
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a171b2b5b5eff780200ced7e28a9aa64b3ebd2a195813fd3b5ce226629971d58
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6535,6 +6535,13 @@ properties:
           path: secretTemplate
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
+        - description: |-
+            expiryTime is when the account is locked and its sessions end, in RFC 3339 format, for example
+            2027-03-01T18:00:00Z. A later time unlocks it again. By default the account does not expire.
+          displayName: Expiry time
+          path: expiryTime
+          x-descriptors:
+          - urn:alm:descriptor:com.tectonic.ui:text
         statusDescriptors:
         - description: name of the database or user in MySQL.
           displayName: Name in MySQL
@@ -6705,7 +6712,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:b540a3d2aad1dcbeb5d2250eaed67fcf7901a6184553c602c0fe4b30e53384a1
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a171b2b5b5eff780200ced7e28a9aa64b3ebd2a195813fd3b5ce226629971d58
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
 	"k8s.io/apimachinery/pkg/util/validation/field"
 
@@ -22,7 +23,25 @@ func ValidateUser(user *mysqlv1.MySQLUser, owner string) field.ErrorList {
 	if err := grants.CheckUser(name, owner); err != nil {
 		errs = append(errs, field.Forbidden(path.Child("name"), err.Error()))
 	}
+	if _, err := UserExpiry(user); err != nil {
+		errs = append(errs, err)
+	}
 	return errs
+}
+
+// UserExpiry returns spec.expiryTime, or the zero time without one. An early date is refused, because it could be taken
+// for no expiry.
+func UserExpiry(user *mysqlv1.MySQLUser) (time.Time, *field.Error) {
+	text := user.Spec.ExpiryTime
+	if text == "" {
+		return time.Time{}, nil
+	}
+	at, err := time.Parse(time.RFC3339, strings.ToUpper(text)) // the CRD's format allows lower case
+	if err != nil || at.Unix() <= 0 {
+		return time.Time{}, field.Invalid(field.NewPath("spec", "expiryTime"), text,
+			"must be a time after the start of 1970 with its time zone, such as 2027-03-01T18:00:00Z; remove the field for no expiry")
+	}
+	return at, nil
 }
 
 // UserWarnings points out a grant that reads everything, which may be a grant whose database was forgotten.

@@ -3,6 +3,8 @@
 package mysqluser_test
 
 import (
+	"errors"
+	"fmt"
 	"strconv"
 	"strings"
 	"testing"
@@ -14,6 +16,7 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
+	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -39,6 +42,7 @@ func TestAccessEnds(t *testing.T) {
 		{"after an outage", w.testDeletionDuringOutage},
 		{"in a recreated cluster", w.testDeletionWithoutCluster},
 		{"after a restore", w.testDeletionAfterRestore},
+		{"at the expiry time", w.testExpiry},
 	} {
 		if !t.Run(test.name, func(t *testing.T) { test.run(t, gomega.NewWithT(t)) }) {
 			return // the later ones share its state
@@ -204,4 +208,58 @@ func (w replicated) testDeletionAfterRestore(t *testing.T, g *gomega.WithT) {
 	}
 	g.Expect(w.as(t, "rehired", rehiredPassword, "DO 1")).To(gomega.Succeed())
 	g.Expect(w.as(t, "reused", "manual", "DO 1")).To(gomega.Succeed())
+}
+
+func (w replicated) testExpiry(t *testing.T, g *gomega.WithT) {
+	t.Helper()
+	now := clock.RealClock{}.Now // the instances do not use the operator's clock
+	w.release050.Store(true)
+	user := w.user(t, "guest", `expiryTime: "2999-01-01t00:00:00z"`)
+	w.reports(t, user, mysqlv1.ReasonRestartRequired)
+	g.Expect(w.secret(t, "guest", "password")).To(gomega.BeEmpty(), "that manager would create an account that never expires")
+	w.release050.Store(false)
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.awaitReplica(t, w.replica)
+	password := w.secret(t, "guest", "password")
+	onPrimary, onReplica := session(t, w.mysqld, "guest", password), session(t, w.replica, "guest", password)
+	login := func() error { return w.as(t, "guest", password, "DO 1") }
+	expireAt := func(at time.Time) {
+		must(t, w.patch(t, user, `{"spec":{"expiryTime":"`+at.In(time.FixedZone("", -5*60*60)).Format(time.RFC3339)+`"}}`))
+	}
+	expireAt(now().Add(time.Hour))
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.staysAtRest(t, g, "guest")
+	g.Expect(errors.Join(onPrimary(), onReplica())).To(gomega.Succeed())
+
+	// The instances need neither the operator nor each other.
+	w.refusal.Store(new(status.Error(codes.Unavailable, "no route")))
+	soon := fmt.Sprintf(`ALTER USER guest ATTRIBUTE '{"keelsonExpires": %d}'`, now().Unix()+2)
+	w.awaitReplica(t, w.replica)
+	w.replica.Query(t, "STOP REPLICA SQL_THREAD; SET sql_log_bin = 0; "+soon)
+	w.replica.Query(t, "SET gtid_next = '0a0a0a0a-0a0a-0a0a-0a0a-0a0a00000000:1'; BEGIN; COMMIT")
+	w.mysqld.Query(t, soon)
+	eventually(t, onPrimary).ShouldNot(gomega.Succeed())
+	eventually(t, onReplica).ShouldNot(gomega.Succeed())
+	eventually(t, login).Should(gomega.MatchError(gomega.ContainSubstring("locked")))
+	w.replica.Query(t, "START REPLICA SQL_THREAD")
+
+	expireAt(now().Add(-time.Minute))
+	w.reports(t, user, mysqlv1.ReasonWaitingForCluster)
+	w.refusal.Store(nil)
+	w.reports(t, user, mysqlv1.ReasonExpired)
+	w.staysAtRest(t, g, "guest")
+	g.Expect(login()).To(gomega.MatchError(gomega.ContainSubstring("locked")))
+	g.Expect(w.events()).To(gomega.ContainSubstring("Expired: Locked guest"))
+
+	must(t, w.patch(t, user, `{"spec":{"expiryTime":null}}`))
+	w.reports(t, user, mysqlv1.ReasonApplied)
+	w.staysAtRest(t, g, "guest")
+	g.Expect(login()).To(gomega.Succeed())
+	g.Expect(user.Status.LastDrift).To(gomega.BeEmpty())
+
+	expireAt(now().Add(2 * time.Second))
+	w.reports(t, user, mysqlv1.ReasonExpired)
+	w.awaitReplica(t, w.replica)
+	g.Expect(w.replica.Query(t, "SELECT account_locked FROM mysql.user WHERE User = 'guest'")).To(gomega.Equal("Y"))
+	g.Expect(user.Status.LastDrift).To(gomega.BeEmpty())
 }

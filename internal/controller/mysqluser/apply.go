@@ -19,6 +19,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/accounts/tenancy"
+	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -53,15 +54,27 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 	if err := secrets.check(user); err != nil {
 		return nil, err
 	}
-	if slices.ContainsFunc(tenancy.Grants(user.Spec.Grants), func(g grants.Grant) bool { return !g.IsBasic() }) {
-		if err := primary.CheckRequesters(ctx); err != nil {
-			return nil, err
-		}
+	if err := checkManager(ctx, user, primary); err != nil {
+		return nil, err
 	}
 	if err := claim(); err != nil {
 		return nil, err
 	}
 	return k.applyAccount(ctx, user, primary, secrets)
+}
+
+// checkManager fails if the primary runs the instance manager of a release that would ignore a part of the spec.
+func checkManager(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary) error {
+	if user.Spec.ExpiryTime != "" {
+		ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+		defer cancel()
+		_, err := primary.Accounts.CheckExpiry(ctx, &wire.UserRequest{})
+		return err
+	}
+	if slices.ContainsFunc(tenancy.Grants(user.Spec.Grants), func(g grants.Grant) bool { return !g.IsBasic() }) {
+		return primary.CheckRequesters(ctx)
+	}
+	return nil
 }
 
 func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary, secrets userSecrets) ([]string, error) {
@@ -121,13 +134,20 @@ func eventsOf(user *mysqlv1.MySQLUser, reply *wire.UserReply) (list []events.Eve
 	if reply.GetReplicationRevoked() && !sqlobject.HasReason(user.Status.Conditions, mysqlv1.ReasonReplicationRevoked) {
 		list = append(list, events.ReplicationRevoked(messageAcknowledged))
 	}
+	if reply.GetExpired() && !sqlobject.HasReason(user.Status.Conditions, mysqlv1.ReasonExpired) {
+		list = append(list, events.UserExpired(nameOf(user)))
+	}
 	return list
 }
 
 // requestFor returns the request without its term, requester and password.
 func requestFor(user *mysqlv1.MySQLUser, connection *corev1.Secret, now time.Time) *wire.UserRequest {
+	var expires int64
+	if at, _ := validation.UserExpiry(user); !at.IsZero() { // it has been validated
+		expires = at.Unix()
+	}
 	return &wire.UserRequest{
-		Name: nameOf(user), Host: hostOf(user), MaxConnections: user.Spec.MaxConnections,
+		Name: nameOf(user), Host: hostOf(user), MaxConnections: user.Spec.MaxConnections, ExpiresAt: expires,
 		PublishedPassword: publishedPassword(user, connection), InGracePeriod: now.Before(gracePeriodEnd(user, connection)),
 		Grants: sqlobject.WireGrants(tenancy.Grants(user.Spec.Grants)), Revision: fmt.Sprintf("%s/%d", user.UID, user.Generation),
 	}
@@ -150,6 +170,8 @@ func report(user *mysqlv1.MySQLUser, connection *corev1.Secret, reply *wire.User
 		user.Status.OldPasswordExpiryTime = &metav1.Time{Time: end}
 	}
 	switch {
+	case reply.GetExpired():
+		return notReady(mysqlv1.ReasonExpired, "the account is locked, because it expired at %s; set a later spec.expiryTime, or delete this object", user.Spec.ExpiryTime)
 	case reply.GetReplicationRevoked():
 		return notReady(mysqlv1.ReasonReplicationRevoked, messageAcknowledged)
 	case len(reply.GetWithheld()) > 0:

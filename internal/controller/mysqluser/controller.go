@@ -86,9 +86,10 @@ func (kind) NewList() client.ObjectList { return &mysqlv1.MySQLUserList{} }
 
 // Describe implements sqlobject.Kind.
 func (kind) Describe(user *mysqlv1.MySQLUser) sqlobject.Description {
+	expires, _ := validation.UserExpiry(user) // Validate reports the error
 	return sqlobject.Description{
 		Cluster: user.Spec.MySQLClusterRef, Name: nameOf(user), Identity: nameOf(user) + "@" + hostOf(user),
-		Policy: cmp.Or(user.Spec.DeletionPolicy, mysqlv1.DropPolicyDelete), Status: &user.Status.SQLObjectStatus,
+		Policy: cmp.Or(user.Spec.DeletionPolicy, mysqlv1.DropPolicyDelete), Status: &user.Status.SQLObjectStatus, Expires: expires,
 		// An account with a refused grant has no applied generation, but clients can log in with its Secret.
 		Managed: user.Status.AppliedGeneration > 0 || user.Status.SecretName != "",
 	}

@@ -4,6 +4,7 @@ package sqlobject
 
 import (
 	"context"
+	"time"
 
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -43,6 +44,8 @@ type Description struct {
 	Policy         mysqlv1.DropPolicy
 	// Managed is true once MySQL has accepted the object, even if only in part. Until then, deletion drops nothing.
 	Managed bool
+	// Expires is when the object stops being Ready without a change, or zero.
+	Expires time.Time
 	// Status points into the object.
 	Status *mysqlv1.SQLObjectStatus
 }

@@ -214,15 +214,15 @@ func (r *Reconciler[T]) reportResult(ctx context.Context, s *scope[T], failed er
 		r.failures.Delete(client.ObjectKeyFromObject(s.object))
 		s.Status.AppliedGeneration = generation
 		r.setReady(s, metav1.ConditionTrue, mysqlv1.ReasonApplied, "MySQL matches the spec")
-		return checkInterval
+		return checkDelay(s.Expires, r.Clock.Now())
 	}
 	state, temporary := explain(failed, s.Cluster.Name)
 	if state == nil {
 		ctrl.LoggerFrom(ctx).Error(failed, "Failed to apply the object")
 		state, temporary = &NotReadyError{mysqlv1.ReasonApplyFailed, failed.Error()}, true
 	}
-	if state.Reason == mysqlv1.ReasonPasswordChangePending {
-		s.Status.AppliedGeneration = generation // the password is not part of the spec
+	if state.Reason == mysqlv1.ReasonPasswordChangePending || state.Reason == mysqlv1.ReasonExpired {
+		s.Status.AppliedGeneration = generation // the password is not part of the spec, and the lock is
 	}
 	lasted := r.failingFor(s.object, failed)
 	wasReady := s.Status.ObservedGeneration == generation && meta.IsStatusConditionTrue(s.Status.Conditions, string(mysqlv1.ConditionReady))
@@ -230,6 +230,14 @@ func (r *Reconciler[T]) reportResult(ctx context.Context, s *scope[T], failed er
 		r.setReady(s, metav1.ConditionFalse, state.Reason, state.Message)
 	}
 	return retryDelay(lasted)
+}
+
+// checkDelay returns the delay before the next check of an object that is Ready.
+func checkDelay(expires, now time.Time) time.Duration {
+	if expires.IsZero() {
+		return checkInterval
+	}
+	return min(max(expires.Sub(now), retryInterval), checkInterval)
 }
 
 // retryDelay grows with the duration of a failure.

@@ -32,7 +32,7 @@ func NewService(paths layout.Paths, db func() *sql.DB) component.Registration {
 		Services: []server.Service{{
 			Desc: &wire.Accounts_ServiceDesc, Impl: s,
 			Callers: map[string][]string{
-				"ApplyDatabase": operator, "DropDatabase": operator, "ApplyUser": operator, "DropUser": operator,
+				"ApplyDatabase": operator, "DropDatabase": operator, "ApplyUser": operator, "DropUser": operator, "CheckExpiry": operator,
 				"CheckRequesters": operator, "ListTenants": operator, "RestrictTenants": operator, "EndTenantSessions": operator,
 			},
 		}},
@@ -90,14 +90,15 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 		if want.Grants, reply.Withheld, err = session.LimitGrants(ctx, requesterOf(r.GetRequester()), want.Grants); err != nil {
 			return err
 		}
+		want.Expired = grants.HasExpired(want.Expires, time.Now().Unix())
 		result, err := session.ApplyUser(ctx, want)
 		if err == nil && len(result.Changes) > 0 {
-			err = s.watcher.endSessions(ctx, session)
+			_, err = s.watcher.endSessions(ctx, session)
 		}
 		if err != nil {
 			return err
 		}
-		reply.Changes, reply.Failures, reply.Rotation = result.Changes, result.Failures, result.Rotation
+		reply.Changes, reply.Failures, reply.Rotation, reply.Expired = result.Changes, result.Failures, result.Rotation, want.Expired
 		reply.PasswordPending, reply.HasOldPassword, reply.ReplicationRevoked = result.PasswordPending, result.HasOldPassword, result.ReplicationRevoked
 		if reply.MissingDatabases, err = session.MissingDatabases(ctx, want.Grants); err != nil {
 			return err
@@ -131,6 +132,11 @@ func (s *service) DropUser(ctx context.Context, r *wire.UserRequest) (*wire.User
 	})
 }
 
+// CheckExpiry implements wire.AccountsServer.
+func (*service) CheckExpiry(context.Context, *wire.UserRequest) (*wire.UserReply, error) {
+	return &wire.UserReply{}, nil
+}
+
 // owner returns the name of the application's account.
 func (s *service) owner() (string, error) {
 	credentials, err := s.paths.ReadCredentials()
@@ -142,7 +148,7 @@ func (s *service) owner() (string, error) {
 
 func userOf(r *wire.UserRequest) admin.User {
 	user := admin.User{
-		Account: admin.Account{Name: r.GetName(), Host: r.GetHost()}, MaxConnections: r.GetMaxConnections(),
+		Account: admin.Account{Name: r.GetName(), Host: r.GetHost()}, MaxConnections: r.GetMaxConnections(), Expires: r.GetExpiresAt(),
 		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(), Revision: r.GetRevision(), Grants: grantsOf(r.GetGrants()),
 	}
 	if published := r.GetPublishedPassword(); len(published) <= naming.MaxPassword {

@@ -24,7 +24,8 @@ const (
 )
 
 // watcher ends the sessions of accounts that this instance no longer admits. Each instance has its own, because a
-// replica admits an account until it has applied the DROP, however late that is.
+// replica admits an account until it has applied the DROP, however late that is. On the primary, it also locks expired
+// accounts, so that they expire without the operator.
 type watcher struct {
 	// checked is the executed GTID set before the last check.
 	checked string
@@ -41,7 +42,7 @@ func (w *watcher) run(ctx context.Context, env component.Env, db func() *sql.DB)
 			logged = ""
 		case ctx.Err() == nil && err.Error() != logged:
 			logged = err.Error()
-			env.Log.Error(err, "Failed to check for sessions of dropped accounts")
+			env.Log.Error(err, "Failed to check for sessions of dropped and expired accounts")
 		}
 	}
 }
@@ -55,28 +56,32 @@ func (w *watcher) check(ctx context.Context, env component.Env, db *sql.DB) erro
 	ctx, cancel := context.WithTimeout(ctx, watchTimeout)
 	defer cancel()
 	marker := snapshot.GetMarker()
-	session, err := admin.Open(ctx, db, Gate(env, &wire.PrimaryTerm{ClusterUid: marker.GetClusterUid(), Epoch: marker.GetEpoch()}))
+	gate := Gate(env, &wire.PrimaryTerm{ClusterUid: marker.GetClusterUid(), Epoch: marker.GetEpoch()})
+	session, err := admin.Open(ctx, db, gate)
 	if err != nil {
 		return err
 	}
 	defer session.Close()
-	if err := w.endSessions(ctx, session); err != nil {
+	overdue, err := w.endSessions(ctx, session)
+	if err != nil {
 		return err
 	}
-	w.checked = executed
+	if w.checked = executed; gate() == nil {
+		return session.Lock(ctx, overdue)
+	}
 	return nil
 }
 
 func (w *watcher) isSettled() bool {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return w.access.IsSettled()
+	return w.access.IsSettled(time.Now().Unix())
 }
 
 // endSessions is also called by a request that has changed an account. Otherwise the next check would end the first
 // sessions of an account that was dropped and created again.
-func (w *watcher) endSessions(ctx context.Context, session *admin.Session) error {
+func (w *watcher) endSessions(ctx context.Context, session *admin.Session) (overdue []admin.Account, _ error) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	return session.EndLostSessions(ctx, &w.access)
+	return session.EndLostSessions(ctx, &w.access, time.Now())
 }

@@ -489,6 +489,7 @@ type UserRequest struct {
 	// deleted_at is when the MySQLUser was deleted, in Unix seconds, if DropUser is called afterwards. From release 0.6.0,
 	// an account that was created with SQL since then stays.
 	DeletedAt     int64 `protobuf:"varint,11,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"`
+	ExpiresAt     int64 `protobuf:"varint,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // when the account is locked, in Unix seconds; 0 for never
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -600,6 +601,13 @@ func (x *UserRequest) GetDeletedAt() int64 {
 	return 0
 }
 
+func (x *UserRequest) GetExpiresAt() int64 {
+	if x != nil {
+		return x.ExpiresAt
+	}
+	return 0
+}
+
 type UserReply struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	Changes         []string               `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`                                         // the differences that were removed, for users
@@ -614,6 +622,7 @@ type UserReply struct {
 	ReplicationRevoked bool     `protobuf:"varint,9,opt,name=replication_revoked,json=replicationRevoked,proto3" json:"replication_revoked,omitempty"` // a client of the account has acknowledged commits at this revision
 	SharedDatabases    []string `protobuf:"bytes,10,rep,name=shared_databases,json=sharedDatabases,proto3" json:"shared_databases,omitempty"`          // those of other tenants to which the account may write
 	Dropped            bool     `protobuf:"varint,11,opt,name=dropped,proto3" json:"dropped,omitempty"`                                                // DropUser has dropped the account. Release 0.5.0 does not report it
+	Expired            bool     `protobuf:"varint,12,opt,name=expired,proto3" json:"expired,omitempty"`                                                // expires_at has passed on the primary's clock
 	unknownFields      protoimpl.UnknownFields
 	sizeCache          protoimpl.SizeCache
 }
@@ -725,6 +734,13 @@ func (x *UserReply) GetDropped() bool {
 	return false
 }
 
+func (x *UserReply) GetExpired() bool {
+	if x != nil {
+		return x.Expired
+	}
+	return false
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
@@ -765,7 +781,7 @@ const file_accounts_proto_rawDesc = "" +
 	"privileges\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
 	"\x05table\x18\x03 \x01(\tR\x05table\x12)\n" +
-	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\xac\x03\n" +
+	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\xcb\x03\n" +
 	"\vUserRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -779,7 +795,9 @@ const file_accounts_proto_rawDesc = "" +
 	"\brevision\x18\n" +
 	" \x01(\tR\brevision\x12\x1d\n" +
 	"\n" +
-	"deleted_at\x18\v \x01(\x03R\tdeletedAt\"\x96\x03\n" +
+	"deleted_at\x18\v \x01(\x03R\tdeletedAt\x12\x1d\n" +
+	"\n" +
+	"expires_at\x18\f \x01(\x03R\texpiresAt\"\xb0\x03\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
@@ -792,7 +810,8 @@ const file_accounts_proto_rawDesc = "" +
 	"\x13replication_revoked\x18\t \x01(\bR\x12replicationRevoked\x12)\n" +
 	"\x10shared_databases\x18\n" +
 	" \x03(\tR\x0fsharedDatabases\x12\x18\n" +
-	"\adropped\x18\v \x01(\bR\adropped2\x86\x05\n" +
+	"\adropped\x18\v \x01(\bR\adropped\x12\x18\n" +
+	"\aexpired\x18\f \x01(\bR\aexpired2\xcf\x05\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +
@@ -801,7 +820,8 @@ const file_accounts_proto_rawDesc = "" +
 	"\x0fCheckRequesters\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12M\n" +
 	"\vListTenants\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12Q\n" +
 	"\x0fRestrictTenants\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12S\n" +
-	"\x11EndTenantSessions\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
+	"\x11EndTenantSessions\x12\x1f.keelson.wire.v1.TenantsRequest\x1a\x1d.keelson.wire.v1.TenantsReply\x12G\n" +
+	"\vCheckExpiry\x12\x1c.keelson.wire.v1.UserRequest\x1a\x1a.keelson.wire.v1.UserReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
 
 var (
 	file_accounts_proto_rawDescOnce sync.Once
@@ -844,16 +864,18 @@ var file_accounts_proto_depIdxs = []int32{
 	1,  // 13: keelson.wire.v1.Accounts.ListTenants:input_type -> keelson.wire.v1.TenantsRequest
 	1,  // 14: keelson.wire.v1.Accounts.RestrictTenants:input_type -> keelson.wire.v1.TenantsRequest
 	1,  // 15: keelson.wire.v1.Accounts.EndTenantSessions:input_type -> keelson.wire.v1.TenantsRequest
-	5,  // 16: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	5,  // 17: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	8,  // 18: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
-	8,  // 19: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
-	2,  // 20: keelson.wire.v1.Accounts.CheckRequesters:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 21: keelson.wire.v1.Accounts.ListTenants:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 22: keelson.wire.v1.Accounts.RestrictTenants:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 23: keelson.wire.v1.Accounts.EndTenantSessions:output_type -> keelson.wire.v1.TenantsReply
-	16, // [16:24] is the sub-list for method output_type
-	8,  // [8:16] is the sub-list for method input_type
+	7,  // 16: keelson.wire.v1.Accounts.CheckExpiry:input_type -> keelson.wire.v1.UserRequest
+	5,  // 17: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	5,  // 18: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	8,  // 19: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
+	8,  // 20: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
+	2,  // 21: keelson.wire.v1.Accounts.CheckRequesters:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 22: keelson.wire.v1.Accounts.ListTenants:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 23: keelson.wire.v1.Accounts.RestrictTenants:output_type -> keelson.wire.v1.TenantsReply
+	2,  // 24: keelson.wire.v1.Accounts.EndTenantSessions:output_type -> keelson.wire.v1.TenantsReply
+	8,  // 25: keelson.wire.v1.Accounts.CheckExpiry:output_type -> keelson.wire.v1.UserReply
+	17, // [17:26] is the sub-list for method output_type
+	8,  // [8:17] is the sub-list for method input_type
 	8,  // [8:8] is the sub-list for extension type_name
 	8,  // [8:8] is the sub-list for extension extendee
 	0,  // [0:8] is the sub-list for field type_name

@@ -31,6 +31,7 @@ const (
 	Accounts_ListTenants_FullMethodName       = "/keelson.wire.v1.Accounts/ListTenants"
 	Accounts_RestrictTenants_FullMethodName   = "/keelson.wire.v1.Accounts/RestrictTenants"
 	Accounts_EndTenantSessions_FullMethodName = "/keelson.wire.v1.Accounts/EndTenantSessions"
+	Accounts_CheckExpiry_FullMethodName       = "/keelson.wire.v1.Accounts/CheckExpiry"
 )
 
 // AccountsClient is the client API for Accounts service.
@@ -58,6 +59,8 @@ type AccountsClient interface {
 	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
 	// From release 0.5.0, it also returns the namespaces.
 	EndTenantSessions(ctx context.Context, in *TenantsRequest, opts ...grpc.CallOption) (*TenantsReply, error)
+	// CheckExpiry does nothing. It exists from release 0.6.0, and shows that the manager does not ignore expires_at.
+	CheckExpiry(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error)
 }
 
 type accountsClient struct {
@@ -148,6 +151,16 @@ func (c *accountsClient) EndTenantSessions(ctx context.Context, in *TenantsReque
 	return out, nil
 }
 
+func (c *accountsClient) CheckExpiry(ctx context.Context, in *UserRequest, opts ...grpc.CallOption) (*UserReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(UserReply)
+	err := c.cc.Invoke(ctx, Accounts_CheckExpiry_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // AccountsServer is the server API for Accounts service.
 // All implementations must embed UnimplementedAccountsServer
 // for forward compatibility.
@@ -173,6 +186,8 @@ type AccountsServer interface {
 	// EndTenantSessions ends the sessions that RestrictTenants has made invalid. Every instance accepts it.
 	// From release 0.5.0, it also returns the namespaces.
 	EndTenantSessions(context.Context, *TenantsRequest) (*TenantsReply, error)
+	// CheckExpiry does nothing. It exists from release 0.6.0, and shows that the manager does not ignore expires_at.
+	CheckExpiry(context.Context, *UserRequest) (*UserReply, error)
 	mustEmbedUnimplementedAccountsServer()
 }
 
@@ -206,6 +221,9 @@ func (UnimplementedAccountsServer) RestrictTenants(context.Context, *TenantsRequ
 }
 func (UnimplementedAccountsServer) EndTenantSessions(context.Context, *TenantsRequest) (*TenantsReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method EndTenantSessions not implemented")
+}
+func (UnimplementedAccountsServer) CheckExpiry(context.Context, *UserRequest) (*UserReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method CheckExpiry not implemented")
 }
 func (UnimplementedAccountsServer) mustEmbedUnimplementedAccountsServer() {}
 func (UnimplementedAccountsServer) testEmbeddedByValue()                  {}
@@ -372,6 +390,24 @@ func _Accounts_EndTenantSessions_Handler(srv interface{}, ctx context.Context, d
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Accounts_CheckExpiry_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(UserRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(AccountsServer).CheckExpiry(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Accounts_CheckExpiry_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(AccountsServer).CheckExpiry(ctx, req.(*UserRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Accounts_ServiceDesc is the grpc.ServiceDesc for Accounts service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -410,6 +446,10 @@ var Accounts_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "EndTenantSessions",
 			Handler:    _Accounts_EndTenantSessions_Handler,
+		},
+		{
+			MethodName: "CheckExpiry",
+			Handler:    _Accounts_CheckExpiry_Handler,
 		},
 	},
 	Streams:  []grpc.StreamDesc{},

@@ -4,39 +4,74 @@ package admin
 
 import (
 	"context"
-	"crypto/rand"
 	"fmt"
+	"strconv"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
-// attributeID is the user attribute that marks the account of a MySQLUser (ADR 0093). It holds grants.Login.ID.
-const attributeID = "keelsonUser"
+// The user attributes of a MySQLUser's account (ADR 0093). They hold the fields of grants.Login.
+const (
+	attributeID      = "keelsonUser"
+	attributeExpires = "keelsonExpires"
+)
 
-// columnID reads attributeID from mysql.user.
-const columnID = `COALESCE(User_attributes ->> '$.metadata.` + attributeID + `', '')`
+// These read the attributes from mysql.user.
+const (
+	columnID      = `COALESCE(User_attributes ->> '$.metadata.` + attributeID + `', '')`
+	columnExpires = `COALESCE(CAST(User_attributes ->> '$.metadata.` + attributeExpires + `' AS SIGNED), 0)`
+)
 
-// newMark returns the clause that marks an account.
-func newMark() string {
-	return " ATTRIBUTE " + mysql.Quote(fmt.Sprintf(`{%q: %q}`, attributeID, rand.Text()))
+// attributes returns the clause that sets an account's attributes. A null removes the expiry.
+func attributes(id string, expires int64) string {
+	expiry := "null"
+	if expires != 0 {
+		expiry = strconv.FormatInt(expires, 10)
+	}
+	return " ATTRIBUTE " + mysql.Quote(fmt.Sprintf(`{%q: %q, %q: %s}`, attributeID, id, attributeExpires, expiry))
 }
 
-// EndLostSessions ends the sessions of the MySQLUsers' accounts that were dropped or locked since the last call. It
-// changes no data, so it also runs on replicas.
-func (s *Session) EndLostSessions(ctx context.Context, access *grants.Access) error {
-	rows, err := s.query(ctx, `SELECT User, Host, `+columnID+`, account_locked FROM mysql.user`)
+func (s *Session) readLogins(ctx context.Context) (logins []grants.Login, _ error) {
+	rows, err := s.query(ctx, `SELECT User, Host, `+columnID+`, account_locked, `+columnExpires+` FROM mysql.user`)
 	if err != nil {
-		return fmt.Errorf("read the accounts: %w", err)
+		return nil, fmt.Errorf("read the accounts: %w", err)
 	}
-	var logins []grants.Login
 	for _, row := range rows {
-		logins = append(logins, grants.Login{Name: row[0], Host: row[1], ID: row[2], Locked: row[3] == "Y"})
+		expires, _ := strconv.ParseInt(row[4], 10, 64) // a BIGINT
+		logins = append(logins, grants.Login{Name: row[0], Host: row[1], ID: row[2], Locked: row[3] == "Y", Expires: expires})
 	}
-	end, next := access.Next(logins)
+	return logins, nil
+}
+
+// EndLostSessions ends the sessions of the MySQLUsers' accounts that have expired, or were dropped or locked since the
+// last call. It changes no data, so it also runs on replicas. It returns the expired accounts that are not locked.
+func (s *Session) EndLostSessions(ctx context.Context, access *grants.Access, now time.Time) (overdue []Account, _ error) {
+	logins, err := s.readLogins(ctx)
+	if err != nil {
+		return nil, err
+	}
+	end, next := access.Next(logins, now.Unix())
 	if err := s.endSessions(ctx, end); err != nil {
-		return fmt.Errorf("end the sessions: %w", err)
+		return nil, fmt.Errorf("end the sessions: %w", err)
 	}
 	*access = next
+	for _, l := range logins {
+		if l.IsOverdue(now.Unix()) {
+			overdue = append(overdue, Account{l.Name, l.Host})
+		}
+	}
+	return overdue, nil
+}
+
+// Lock locks accounts.
+func (s *Session) Lock(ctx context.Context, accounts []Account) error {
+	for _, account := range accounts {
+		statement := "ALTER USER " + account.String() + " ACCOUNT LOCK"
+		if err := s.write(ctx, statement, statement); err != nil {
+			return err
+		}
+	}
 	return nil
 }

@@ -3,7 +3,9 @@
 package admin
 
 import (
+	"cmp"
 	"context"
+	"crypto/rand"
 	"database/sql"
 	"errors"
 	"fmt"
@@ -35,6 +37,9 @@ type User struct {
 	InGracePeriod bool
 	// Revision differs for each change of the MySQLUser's spec.
 	Revision string
+	// Expires is when the account is locked, in Unix seconds, or 0. Expired is true once that time has come.
+	Expires int64
+	Expired bool
 }
 
 // UserResult describes what ApplyUser did. It holds no credentials.
@@ -54,12 +59,12 @@ type storedUser struct {
 	plugin, primary, secondary string
 	maxConnections             int32
 	expired, locked            bool
-	// restricted is true if the account is locked, or its password can expire.
-	restricted bool
+	// passwordExpires is true if the password has a lifetime.
+	passwordExpires bool
 	// id is empty unless a MySQLUser has managed the account.
 	id string
-	// passwordSet is in Unix seconds, or 0.
-	passwordSet int64
+	// passwordSet and expires are in Unix seconds, or 0.
+	passwordSet, expires int64
 }
 
 // ApplyUser makes an account match want. If it returns no error, Password is valid unless PasswordPending is set.
@@ -69,13 +74,12 @@ func (s *Session) ApplyUser(ctx context.Context, want User) (UserResult, error) 
 	if err != nil {
 		return result, err
 	}
-	options := fmt.Sprintf("WITH MAX_USER_CONNECTIONS %d PASSWORD EXPIRE NEVER ACCOUNT UNLOCK", want.MaxConnections)
-	if !have.exists {
+	if have.exists {
+		err = s.alterUser(ctx, have, want, &result)
+	} else {
 		change := "CREATE USER " + want.String()
 		result.Changes = append(result.Changes, change)
-		err = s.write(ctx, change, change+" "+mysql.IdentifiedBy("", want.Password)+" "+options+newMark())
-	} else {
-		err = s.alterUser(ctx, have, want, options, &result)
+		err = s.write(ctx, change, change+" "+mysql.IdentifiedBy("", want.Password)+" "+want.options()+attributes(rand.Text(), want.Expires))
 	}
 	if err == nil {
 		err = s.applyPrivileges(ctx, want, &result)
@@ -83,18 +87,29 @@ func (s *Session) ApplyUser(ctx context.Context, want User) (UserResult, error) 
 	return result, err
 }
 
-func (s *Session) alterUser(ctx context.Context, have storedUser, want User, options string, result *UserResult) error {
-	if have.id == "" { // not a change to report, because the accounts of release 0.5.0 have no mark either
-		if err := s.write(ctx, "mark the account", "ALTER USER "+want.String()+newMark()); err != nil {
-			return err
-		}
+func (u User) options() string {
+	lock := "UNLOCK"
+	if u.Expired {
+		lock = "LOCK"
 	}
-	if err := s.applyPassword(ctx, have, want, result); err != nil || !have.restricted && have.maxConnections == want.MaxConnections {
+	return fmt.Sprintf("WITH MAX_USER_CONNECTIONS %d PASSWORD EXPIRE NEVER ACCOUNT %s", u.MaxConnections, lock)
+}
+
+func (s *Session) alterUser(ctx context.Context, have storedUser, want User, result *UserResult) error {
+	if err := s.applyPassword(ctx, have, want, result); err != nil {
 		return err
 	}
-	change := "ALTER USER " + want.String() + " " + options
-	result.Changes = append(result.Changes, change)
-	return s.write(ctx, change, change)
+	change := "ALTER USER " + want.String() + " " + want.options()
+	switch {
+	case have.passwordExpires || have.maxConnections != want.MaxConnections || have.locked && !want.Expired:
+		result.Changes = append(result.Changes, change)
+	case have.expires != want.Expires:
+		result.Changes = append(result.Changes, "set the expiry time")
+	case have.id != "" && have.locked == want.Expired:
+		return nil
+	}
+	// An expiry is no drift to report, and neither is the missing mark of an account of release 0.5.0.
+	return s.write(ctx, change, change+attributes(cmp.Or(have.id, rand.Text()), want.Expires))
 }
 
 func (s *Session) applyPassword(ctx context.Context, have storedUser, want User, result *UserResult) error {
@@ -204,10 +219,10 @@ func (s *Session) readDefinedObjects(ctx context.Context, a Account) (string, er
 func (s *Session) readUser(ctx context.Context, a Account) (u storedUser, err error) {
 	err = s.conn.QueryRowContext(ctx, `SELECT TRUE, plugin, COALESCE(authentication_string, ''),
 			COALESCE(User_attributes ->> '$.additional_password', ''), max_user_connections, password_expired = 'Y',
-			account_locked = 'Y', account_locked = 'Y' OR NOT (password_lifetime <=> 0), `+columnID+`,
-			COALESCE(UNIX_TIMESTAMP(password_last_changed), 0)
+			account_locked = 'Y', NOT (password_lifetime <=> 0), `+columnID+`,
+			COALESCE(UNIX_TIMESTAMP(password_last_changed), 0), `+columnExpires+`
 		FROM mysql.user WHERE User = ? AND Host = ?`, a.Name, a.Host).
-		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.locked, &u.restricted, &u.id, &u.passwordSet)
+		Scan(&u.exists, &u.plugin, &u.primary, &u.secondary, &u.maxConnections, &u.expired, &u.locked, &u.passwordExpires, &u.id, &u.passwordSet, &u.expires)
 	if err != nil && !errors.Is(err, sql.ErrNoRows) {
 		return u, fmt.Errorf("read the account: %w", err)
 	}

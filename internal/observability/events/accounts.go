@@ -38,6 +38,11 @@ func PasswordChanged(step string) Event {
 	return normal(ReasonPasswordChanged, "ChangePassword", "The operator %s", step)
 }
 
+// UserExpired is recorded when the account of a MySQLUser has been locked at its spec.expiryTime.
+func UserExpired(name string) Event {
+	return normal(mysqlv1.ReasonExpired, "Lock", "Locked %s, because spec.expiryTime has passed", name)
+}
+
 // Dropped is recorded when the account or database of a deleted MySQLUser or MySQLDatabase has been dropped.
 func Dropped(name string) Event {
 	return normal(ReasonDropped, "Drop", "Dropped %s", name)

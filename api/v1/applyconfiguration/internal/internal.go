@@ -1710,6 +1710,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: deletionPolicy
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.DropPolicy
+    - name: expiryTime
+      type:
+        scalar: untyped
     - name: grants
       type:
         list:

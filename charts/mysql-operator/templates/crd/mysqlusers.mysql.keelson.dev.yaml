@@ -77,6 +77,13 @@ spec:
                 - Retain
                 - Delete
                 type: string
+              expiryTime:
+                description: |-
+                  expiryTime is when the account is locked and its sessions end, in RFC 3339 format, for example
+                  2027-03-01T18:00:00Z. A later time unlocks it again. By default the account does not expire.
+                format: date-time
+                maxLength: 40
+                type: string
               grants:
                 description: |-
                   grants are all privileges of the account. Any other privilege or role is revoked, except those that MySQL gives to

@@ -38,6 +38,9 @@ type MySQLUserSpecApplyConfiguration struct {
 	DeletionPolicy *apiv1.DropPolicy `json:"deletionPolicy,omitempty"`
 	// secretTemplate adds keys, labels and annotations to the connection Secret.
 	SecretTemplate *SecretTemplateApplyConfiguration `json:"secretTemplate,omitempty"`
+	// expiryTime is when the account is locked and its sessions end, in RFC 3339 format, for example
+	// 2027-03-01T18:00:00Z. A later time unlocks it again. By default the account does not expire.
+	ExpiryTime *string `json:"expiryTime,omitempty"`
 }
 
 // MySQLUserSpecApplyConfiguration constructs a declarative configuration of the MySQLUserSpec type for use with
@@ -120,5 +123,13 @@ func (b *MySQLUserSpecApplyConfiguration) WithDeletionPolicy(value apiv1.DropPol
 // If called multiple times, the SecretTemplate field is set to the value of the last call.
 func (b *MySQLUserSpecApplyConfiguration) WithSecretTemplate(value *SecretTemplateApplyConfiguration) *MySQLUserSpecApplyConfiguration {
 	b.SecretTemplate = value
+	return b
+}
+
+// WithExpiryTime sets the ExpiryTime field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the ExpiryTime field is set to the value of the last call.
+func (b *MySQLUserSpecApplyConfiguration) WithExpiryTime(value string) *MySQLUserSpecApplyConfiguration {
+	b.ExpiryTime = &value
 	return b
 }
