@@ -35,6 +35,8 @@ func (w *world) testNeverApplied(t *testing.T, g *gomega.WithT) {
 
 	user = w.user(t, "partial", `grants: [{privileges: [SELECT], database: prior, table: missing}]`)
 	w.reports(t, user, mysqlv1.ReasonStatementFailed)
+	must(t, w.patch(t, user, `{"spec":{"grants":[{"privileges":["SUPER"]}]}}`)) // as if the webhook were down
+	w.reports(t, user, mysqlv1.ReasonInvalidSpec)
 	w.remove(t, user)
 	g.Expect(w.mysqld.Query(t, "SELECT COUNT(*) FROM mysql.user WHERE User = 'partial'")).To(gomega.Equal("0"))
 }

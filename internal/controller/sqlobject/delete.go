@@ -122,6 +122,10 @@ func (r *Reconciler[T]) retentionCause(s *scope[T]) string {
 	if s.requester == nil {
 		return r.notAllowed(s)
 	}
+	// An invalid spec must not keep an account valid. The primary refuses the names that must not be dropped.
+	if _, isAccount := r.Kind.(Recorder[T]); isAccount {
+		return ""
+	}
 	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
 		return err.Error()
 	}

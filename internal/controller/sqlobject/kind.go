@@ -18,7 +18,7 @@ type Kind[T client.Object] interface {
 	New() T
 	NewList() client.ObjectList
 	Describe(object T) Description
-	// Validate returns why the object must not be applied or dropped, or nil.
+	// Validate returns why the object must not be applied, or nil. Only a Recorder drops such an object.
 	Validate(object T, cluster *mysqlv1.MySQLCluster) error
 	// Apply makes MySQL match the object, and fills in the kind's own status fields. It must call claim before it changes
 	// anything. It returns what it changed, even with an error.
