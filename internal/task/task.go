@@ -177,6 +177,8 @@ type Restore struct {
 	Current string `json:"current,omitempty"`
 	// AnyNamespace allows Source to be found in another namespace's directory if Namespace does not have it.
 	AnyNamespace bool `json:"anyNamespace,omitempty"`
+	// Standby means that the data is for a standby site, whose accounts must stay those of its source.
+	Standby bool `json:"standby,omitempty"`
 	// Staged means that WorkDir is the staging directory of the first instance's volume. The verified data is offered
 	// there, and not on Port.
 	Staged bool `json:"staged,omitempty"`

@@ -42,7 +42,7 @@ func (w *restoration) result() (*task.RestoreResult, error) {
 
 // serve sets the passwords of the target cluster and offers the data until the pod is deleted.
 func (w *restoration) serve(ctx context.Context, server *tempserver.Server) error {
-	if err := w.endImport(ctx, server.DB); err != nil {
+	if err := errors.Join(w.endImport(ctx, server.DB), w.lockCopiedAccounts(ctx, server.DB)); err != nil {
 		return err
 	}
 	result, err := w.result()

@@ -57,6 +57,9 @@ func New(store objectstore.Store, namespace, source string, keys Keys) *Reposito
 // String returns the location, for messages.
 func (r *Repository) String() string { return strings.TrimSuffix(r.store.String(), "/") + "/" + r.root }
 
+// IsOf reports whether this is the repository of a cluster.
+func (r *Repository) IsOf(namespace, name string) bool { return r.root == path.Join(namespace, name) }
+
 // Recipient returns the public key that new data is encrypted to, or "" without encryption.
 func (r *Repository) Recipient() string { return r.keys.Recipient() }
 

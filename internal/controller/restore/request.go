@@ -62,7 +62,7 @@ func jobPod(in resources.Input) (backuppod.Pod, error) {
 	if r.From.Standby {
 		return sitePod(in)
 	}
-	t := task.Task{Kind: task.KindRestore, Restore: &task.Restore{SnapshotID: r.From.SnapshotID}}
+	t := task.Task{Kind: task.KindRestore, Restore: &task.Restore{SnapshotID: r.From.SnapshotID, Standby: buildsStandby(cluster)}}
 	t.Timeline.ID = r.From.Timeline
 	var qualified bool
 	if t.Namespace, t.Source, qualified = strings.Cut(r.From.SourceCluster, "/"); !qualified {

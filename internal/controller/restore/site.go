@@ -18,11 +18,17 @@ import (
 // withCurrentPeer returns status.restore. The first copy of a standby takes its source from the spec, so that a wrong
 // one can be corrected.
 func withCurrentPeer(cluster *mysqlv1.MySQLCluster) *mysqlv1.ClusterRestoreStatus {
-	r, bootstrap := cluster.Status.Restore.DeepCopy(), cluster.Spec.Bootstrap
-	if r.Name == "" && cluster.Spec.Sites != nil && bootstrap != nil && bootstrap.Recovery != nil && bootstrap.Recovery.Standby {
+	r := cluster.Status.Restore.DeepCopy()
+	if r.Name == "" && cluster.Spec.Sites != nil && buildsStandby(cluster) {
 		r.From = site.CopySource(cluster.Spec.Sites)
 	}
 	return r
+}
+
+// buildsStandby reports whether the restore is the first copy of a standby, or a rebuild.
+func buildsStandby(cluster *mysqlv1.MySQLCluster) bool {
+	name, bootstrap := cluster.Status.Restore.Name, cluster.Spec.Bootstrap
+	return name == naming.RestoreRebuild || name == "" && bootstrap != nil && bootstrap.Recovery != nil && bootstrap.Recovery.Standby
 }
 
 // sitePod describes a Job that clones the other site.

@@ -75,3 +75,27 @@ func (s *Session) Lock(ctx context.Context, accounts []Account) error {
 	}
 	return nil
 }
+
+// LockCopy prepares the data of another cluster. It locks the accounts of MySQLUsers, and returns them. They and the
+// application's account, owner, also lose their previous password, which would outlast the setting of a new one.
+func (s *Session) LockCopy(ctx context.Context, owner string) (locked []string, _ error) {
+	logins, err := s.readLogins(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for _, l := range logins {
+		account := Account{l.Name, l.Host}
+		statement := "ALTER USER " + account.String() + " DISCARD OLD PASSWORD"
+		switch {
+		case account == Account{owner, "%"}:
+		case l.ID != "":
+			statement, locked = statement+" ACCOUNT LOCK", append(locked, account.String())
+		default:
+			continue
+		}
+		if err := s.write(ctx, statement, statement); err != nil {
+			return nil, err
+		}
+	}
+	return locked, nil
+}
