@@ -191,6 +191,7 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 			Namespace: cfg.Namespace, Cluster: cfg.Cluster, Role: naming.IdentityInstance, Instance: cfg.Instance,
 		}, cfg.Log),
 	}
+	m.launcher.Progress = m.heartbeat
 	m.accounts = &accounts.Syncer{Paths: cfg.Paths, MountDelay: cfg.Timeouts.Mount, Tasks: &m.tasks, Log: cfg.Log}
 	m.settings = &settings.Guard{Tasks: &m.tasks, Log: cfg.Log}
 	m.downSince, m.volume = time.Now(), volume.New(cfg.Paths.Probe())

@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/xa"
 )
 
 // offlineScan holds the GTIDs found in the logs of a stopped server.
@@ -251,6 +252,17 @@ func (m *Manager) verifyRelayGTIDs(rec marker.Record) bool {
 		return false
 	}
 	return lost.IsEmpty()
+}
+
+// settleXA reports whether mysqld has the XA transactions that were prepared before it started.
+func settleXA(ctx context.Context, m *Manager) bool {
+	err := m.server.SettleXA(ctx)
+	if errors.Is(err, xa.ErrLost) {
+		m.requireClone(err.Error() + "; the instance must be re-cloned")
+	} else if err != nil {
+		m.why = err.Error()
+	}
+	return err == nil
 }
 
 // requireClone fences a primary. A replica keeps running, closed and without a source, and reports that it needs a

@@ -129,7 +129,9 @@ func (m *Manager) reconcileServer(ctx context.Context, rec marker.Record) {
 		func() { m.certs.Refresh(ctx, m.server) }, // a server that has just started gets its certificate before it opens
 		func() { m.settings.Enforce(ctx, m.server) },
 		func() { m.watchSkips(ctx, rec) },
-		func() { settled = (m.recovery == nil || m.recoverStep(ctx)) && m.verifyRelayGTIDs(rec) },
+		func() {
+			settled = settleXA(ctx, m) && (m.recovery == nil || m.recoverStep(ctx)) && m.verifyRelayGTIDs(rec)
+		},
 	)
 	if !settled {
 		return

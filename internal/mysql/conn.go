@@ -138,6 +138,11 @@ func (s *Server) local(ctx context.Context, verb string, f func(context.Context,
 	return classify(verb, errors.Join(err, ignoreDone(conn.Close())))
 }
 
+// Unlogged runs f in a session that writes no binlog.
+func (s *Server) Unlogged(ctx context.Context, verb string, f func(context.Context, *sql.Conn) error) error {
+	return s.local(ctx, verb, f)
+}
+
 // localIn is local in the session of a BackupLock, if there is one.
 func (s *Server) localIn(ctx context.Context, in *BackupLock, verb string, f func(context.Context, *sql.Conn) error) error {
 	if in == nil {

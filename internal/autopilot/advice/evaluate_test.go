@@ -138,7 +138,7 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 	result := evaluate(cluster(), signals.Report{
 		Offenders: []signals.Offender{{Rule: signals.IdleTransaction, User: `a"b`}, {Rule: signals.LongQuery, ChangedRows: 10_001}},
 		Schema: &signals.Schema{
-			KnowsKeys: true, Zoned: [][]string{{"s", "t", "day"}}, XAFormats: []string{"1", "7"},
+			KnowsKeys: true, Zoned: [][]string{{"s", "t", "day"}},
 			Redundant: []signals.Index{odd, {Name: "escape\x1b[2J"}}, Unused: []signals.Index{{Name: "only here"}, everywhere},
 			AutoIncrements: []signals.AutoIncrement{{Schema: "s", Table: "t", Column: "i d", Type: "int unsigned"}, {Type: "bigint unsigned"}},
 		},
@@ -153,7 +153,6 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 	want := []string{
 		"AutoIncrementNearLimit ALTER TABLE `s`.`t` MODIFY `i d` BIGINT UNSIGNED NOT NULL AUTO_INCREMENT;",
 		"AutoIncrementNearLimit ",
-		"NotReplicatedExactly ",
 		"NotReplicatedExactly ",
 		`IdleTransaction {"spec":{"autopilot":{"guard":{"maxIdleInTransaction":"5m0s","users":["a\"b"]},"mode":"Auto"}}}`,
 		"LongQuery ",

@@ -55,14 +55,6 @@ func unusedIndexes(reports []signals.Report) (found []recommendation) {
 
 func inexactObjects(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
-		if formats := r.Schema.XAFormats; len(formats) > 0 {
-			found = append(found, recommendation{
-				Job: mysqlv1.JobAdvice, Subject: "XA transactions",
-				Message: "An instance that restarts or is cloned can lose prepared XA transactions, because their format IDs differ. " +
-					"Give all of them the same format ID",
-				Evidence: "Clients use the format IDs " + strings.Join(formats, ", "),
-			})
-		}
 		for _, column := range r.Schema.Zoned {
 			name := identifier.Quote(column...)
 			found = append(found, recommendation{

@@ -103,8 +103,6 @@ type Schema struct {
 	Zoned [][]string `json:"zoned,omitempty"`
 	// Escaped has the database and name of routines whose comment a binlog changes.
 	Escaped [][]string `json:"escaped,omitempty"`
-	// XAFormats has the format IDs of XA transactions, if clients use more than one.
-	XAFormats []string `json:"xaFormats,omitempty"`
 	// Keyless lists the largest tables in which a replica cannot look up a row by a unique key, largest first.
 	Keyless []KeylessTable `json:"keyless,omitempty"`
 }

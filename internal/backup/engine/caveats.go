@@ -18,9 +18,6 @@ import (
 // warnAboutPrepared names the transactions that were undecided at the restored point.
 func (w *restoration) warnAboutPrepared(ctx context.Context, db *sql.DB) error {
 	xids, err := listPrepared(ctx, db)
-	for _, warning := range mixedFormatsWarning(xids) {
-		w.warn(warning)
-	}
 	switch {
 	case len(xids) == 0:
 	case w.Task.Kind == task.KindRestore:

@@ -235,8 +235,6 @@ func (d donor) describe(ctx context.Context, manifest *plan.Manifest) error {
 	if err != nil {
 		return fmt.Errorf("donor %s: %w", d.Name, err)
 	}
-	xids, _ := listPrepared(ctx, d.db) // an instance manager before release 0.4.0 has not granted the privilege
-	manifest.Warnings = append(manifest.Warnings, mixedFormatsWarning(xids)...)
 	return nil
 }
 

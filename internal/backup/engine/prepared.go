@@ -38,17 +38,6 @@ func listPrepared(ctx context.Context, db tables.Querier) (xids []string, _ erro
 	return xids, nil
 }
 
-// mixedFormatsWarning names transactions that a starting server may not find. It keeps their states in a map whose
-// order is inconsistent between format IDs, and rolls back each one that a lookup misses.
-func mixedFormatsWarning(xids []string) []string {
-	format := func(xid string) string { return xid[strings.LastIndexByte(xid, ','):] }
-	if !slices.ContainsFunc(xids, func(xid string) bool { return format(xid) != format(xids[0]) }) {
-		return nil
-	}
-	return []string{"the prepared XA transactions " + someOf(xids) + " have different format IDs, so MySQL may roll some of them back " +
-		"when it starts, and a restore past their end would fail; end them and back up again, and give all XA transactions one format ID"}
-}
-
 func someOf(names []string) string {
 	const shown = 5
 	if len(names) > shown {

@@ -36,7 +36,7 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 	awaitArchive := k.archive()
 	w.script("db-0", misprinted+preparedTransactions)
 	w.script("db-0", "CREATE TABLE app.daily (at TIMESTAMP, day DATE AS (at), UNIQUE one_a_day (day))")
-	for method, want := range map[plan.Method]string{plan.Physical: "different format IDs", plan.Logical: "app.daily.one_a_day"} {
+	for method, want := range map[plan.Method]string{plan.Physical: "", plan.Logical: "app.daily.one_a_day"} {
 		k.backUpWithWarning(method, want)
 	}
 	w.equal() // the temporary table for the labels has created no GTID

@@ -50,6 +50,12 @@ func (l *errorLog) add(e supervisor.LogLine, now time.Time) {
 	}
 }
 
+func (l *errorLog) setLastError(text string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.last = text
+}
+
 // lastError returns the last logged error, or "".
 func (l *errorLog) lastError() string {
 	l.mu.Lock()

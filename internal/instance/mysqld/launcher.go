@@ -46,6 +46,8 @@ type Launcher struct {
 	// Extra options are added to every start. Tests that run as root need --user.
 	Extra []string
 	Log   logr.Logger
+	// Progress, if it is set, is called while Start reads a large redo log.
+	Progress func()
 
 	// previous is the last process of the real server, and shortage the record with which it was started.
 	previous *supervisor.Process
@@ -103,7 +105,7 @@ func (l *Launcher) Start(id Identity) (*Server, error) {
 	config := mysql.Config{
 		Socket: l.Paths.Socket(), User: naming.AccountManager, Password: credentials.Manager, Prefix: naming.AccountPrefix,
 	}
-	s, err := l.start(append(flags, options...), config)
+	s, err := l.startGuarded(append(flags, options...), config)
 	if err != nil {
 		return nil, err
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/progress"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/xa"
 	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
@@ -31,6 +32,8 @@ type Server struct {
 
 	log *errorLog
 	io  progress.IO
+	// unsettled is set from a guarded start until SettleXA has succeeded.
+	unsettled xa.Outcomes
 }
 
 func newServer(p *supervisor.Process, db *mysql.Server, log *errorLog) *Server {

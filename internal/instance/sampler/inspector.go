@@ -134,9 +134,7 @@ func readInexact(ctx context.Context, conn *sql.Conn, into *signals.Schema) erro
 	columns, errColumns := inexact.ZonedColumns(ctx, conn)
 	routines, errRoutines := inexact.EscapedComments(ctx, conn)
 	into.Zoned, into.Escaped = slices.Clone(columns[:min(len(columns), shown)]), slices.Clone(routines[:min(len(routines), shown)])
-	formats, errFormats := inexact.MixedXAFormats(ctx, conn)
-	into.XAFormats = slices.Clone(formats[:min(len(formats), shown)])
-	return errors.Join(errColumns, errRoutines, errFormats)
+	return errors.Join(errColumns, errRoutines)
 }
 
 // name identifies a table, or one of its indexes or columns.

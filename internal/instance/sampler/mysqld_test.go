@@ -20,7 +20,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/statements"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
@@ -338,15 +337,7 @@ func (f fixture) schemaIsInspected(t *testing.T) {
 			t.Errorf("findings (-want +got):\n%s", diff)
 		}
 	}
-	client, err := f.manager.Conn(t.Context())
-	must(t, err)
-	defer func() { must(t, client.Close()) }()
-	const write = "UPDATE shop.small SET v = v + 1"
-	must(t, tables.Exec(t.Context(), client, write, "XA START 'a', '', 7", write, "XA END 'a', '', 7", "XA PREPARE 0x61,'',0x7", "XA COMMIT 'a', '', 7"))
 	check(now)
-	f.server.Query(t, "XA START 'b', '', 9; "+write+"; XA END 'b', '', 9; XA PREPARE 'b', '', 9")
-	defer f.server.Query(t, "XA ROLLBACK 'b', '', 9")
-	want.XAFormats = []string{"7", "9"}
 	want.Unused = []signals.Index{{Schema: "a.b", Table: "t`1", Name: "unused"}}
 	check(now.Add(31 * 24 * time.Hour))
 }

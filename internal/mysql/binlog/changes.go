@@ -64,6 +64,8 @@ type ChangeReader struct {
 	plain   *bufio.Reader
 	// raw, if it is set, receives the events instead of the visitor.
 	raw func(event []byte) error
+	// outcomes, if it is set, does so too.
+	outcomes *Outcomes
 }
 
 // Close releases the decompressor.
@@ -106,10 +108,15 @@ func (r *ChangeReader) readEvent(in *bufio.Reader, trailer int64, visit Visitor)
 	}
 	kind, size := header[typeOffset], int64(binary.LittleEndian.Uint32(header[sizeOffset:]))
 	b := &body{in: in, left: size - trailer}
-	if r.raw != nil && kind != eventPayload {
+	switch {
+	case r.raw != nil && kind != eventPayload:
 		err = r.readRaw(b)
-	} else if b.skip(headerSize); b.err == nil {
-		err = r.readBody(kind, b, visit)
+	case r.outcomes != nil && kind != eventPayload:
+		err = r.outcomes.event(kind, b)
+	default:
+		if b.skip(headerSize); b.err == nil {
+			err = r.readBody(kind, b, visit)
+		}
 	}
 	b.left += trailer
 	b.skip(b.left)

@@ -43,9 +43,12 @@ type Server struct {
 	output *Output
 	exited chan struct{}
 	runDir string
+	// binlogs is empty unless the start was guarded.
+	binlogs string
 }
 
-// flags are common to all temporary servers. They write no binlog, so they create no GTID, and they run no events.
+// flags are common to all temporary servers. They log nothing of their own, so they create no GTID, and they run no
+// events.
 func flags(datadir, runDir string) []string {
 	return []string{
 		"--no-defaults", "--datadir=" + datadir, "--tmpdir=" + filepath.Dir(datadir),
@@ -111,12 +114,21 @@ func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*
 	config := driver.NewConfig()
 	config.Net, config.Addr, config.User, config.Passwd = "unix", s.Socket, naming.AccountManager, s.Password
 	config.InterpolateParams, config.Logger = true, &driver.NopLogger{}
+	args := slices.Concat(flags(datadir, s.runDir), serverFlags(), extra)
+	guard, err := p.guardXA(ctx, datadir)
+	if err != nil {
+		return nil, errors.Join(err, os.RemoveAll(s.runDir))
+	}
+	if guard != nil {
+		args, config.Params = append(args, guard.flags()...), map[string]string{"sql_log_bin": "0"}
+		s.binlogs = binlogDir(datadir)
+	}
 	connector, err := driver.NewConnector(config)
 	if err != nil {
 		return nil, fmt.Errorf("configure connection: %w", err)
 	}
 	s.DB = sql.OpenDB(connector)
-	s.cmd, s.output = p.mysqld(ctx, slices.Concat(flags(datadir, s.runDir), serverFlags(), extra))
+	s.cmd, s.output = p.mysqld(ctx, args)
 	if err := s.cmd.Start(); err != nil {
 		return nil, errors.Join(fmt.Errorf("start a temporary mysqld: %w", err), s.DB.Close(), os.RemoveAll(s.runDir))
 	}
@@ -124,7 +136,10 @@ func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*
 		defer close(s.exited)
 		_ = s.cmd.Wait() // ProcessState has the result
 	}()
-	if err := s.await(ctx); err != nil {
+	if err = s.await(ctx); err == nil && guard != nil {
+		err = guard.finish(ctx, s.DB)
+	}
+	if err != nil {
 		s.Kill()
 		return nil, err
 	}
@@ -184,7 +199,7 @@ func (s *Server) Kill() {
 	_ = s.cmd.Process.Kill() // it may have exited already
 	<-s.exited
 	_ = s.DB.Close()
-	_ = os.RemoveAll(s.runDir)
+	_ = errors.Join(os.RemoveAll(s.runDir), os.RemoveAll(s.binlogs))
 }
 
 // Abandon kills mysqld after an error. If the connection was lost, it adds the end of the log, which has the cause of a

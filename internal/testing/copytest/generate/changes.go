@@ -52,8 +52,7 @@ func (g *generator) transact(t *table) {
 
 // prepare writes an XA transaction, and returns the statement that ends it.
 func (g *generator) prepare(t *table) (decision string) {
-	// All have one format ID. With several, any start of MySQL can roll some of them back.
-	xid := "'" + g.nextID() + "'" + pick(g, ", '', 7", ", X'00FF27', 7")
+	xid := "'" + g.nextID() + "'" + pick(g, ", '', 7", ", X'00FF27', 3")
 	decision = "XA COMMIT "
 	g.addf("XA START %s", xid)
 	if g.update(t); g.oneIn(4) {
