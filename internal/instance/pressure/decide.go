@@ -19,7 +19,8 @@ const (
 	// otherwise pass that size together, when no memory is left.
 	growingSession = miB / 2
 	// largeStatement is the memory above which a statement that is being parsed is expected to need as much again, up to
-	// mostGrowth. A large value is copied several more times, and KILL has no effect by then.
+	// mostGrowth. A large value is copied several more times, and KILL has no effect by then. The parse tree of a short
+	// statement, such as one of mysqldump, is not.
 	largeStatement, mostGrowth = 128 * miB, 256 * miB
 	// turnGrowth is the most that a session is expected to allocate in one turn on the CPU.
 	turnGrowth = 16 * miB
@@ -136,7 +137,7 @@ func (s session) expectedRelease(rising bool) int64 {
 
 // expectedGrowth returns the memory that a large session is about to allocate.
 func (s session) expectedGrowth(rising bool) int64 {
-	if s.state == "starting" && s.memory > largeStatement {
+	if s.state == "starting" && s.memory > largeStatement && s.text >= leastText {
 		return min(s.memory, mostGrowth)
 	}
 	return s.turn(rising) + s.result

@@ -46,13 +46,14 @@ func TestVictimsAreChosenBeforeTheyGrow(t *testing.T) {
 	small := slices.Repeat([]session{{user: "app", state: "executing", memory: miB, growing: true}}, 300)
 	bounded := slices.Repeat([]session{{user: "app", state: "executing", memory: 4 * miB, bounded: 3*miB + miB/2, growing: true}}, 100)
 	collecting := slices.Repeat([]session{{user: "app", state: "executing", memory: 30 * miB, result: 45 * miB}}, 8)
-	ending := []session{{user: "app", state: "starting", memory: 190 * miB, interrupted: true}, {user: "app", memory: 9 * miB}}
+	ending := []session{{user: "app", state: "starting", memory: 190 * miB, text: 60 * miB, interrupted: true}, {user: "app", memory: 9 * miB}}
 	for name, c := range map[string]struct {
 		sessions []session
 		rising   bool
 		want     int
 	}{
-		"a large literal":   {[]session{{user: "app", state: "starting", memory: 190 * miB}}, false, 1},
+		"a large literal":   {[]session{{user: "app", state: "starting", memory: 190 * miB, text: 60 * miB}}, false, 1},
+		"a dump":            {[]session{{user: "app", state: "starting", memory: 190 * miB, text: miB, growing: true}}, true, 0},
 		"one large sort":    {[]session{{user: "app", state: "executing", memory: 250 * miB}}, true, 0},
 		"many steady sorts": {steady, true, 0},
 		"many rising sorts": {sorts, true, 64},
