@@ -26,7 +26,8 @@ func AllocatorEnvironment(cpus int, memory int64) []string {
 	return []string{
 		// The default is eight for each CPU of the node, whatever the container may use.
 		"MALLOC_ARENA_MAX=" + strconv.FormatInt(2*usableCPUs(cpus, memory), 10),
-		"MALLOC_MMAP_THRESHOLD_=2097152", "MALLOC_TRIM_THRESHOLD_=4194304",
+		// With 2 MiB, the heap would keep the blocks of temporary tables and of growing sorts, some 150 MiB at 1Gi.
+		"MALLOC_MMAP_THRESHOLD_=524288", "MALLOC_TRIM_THRESHOLD_=4194304",
 		"TCMALLOC_AGGRESSIVE_DECOMMIT=1",
 	}
 }
