@@ -53,6 +53,7 @@ func (g *guard) freeMemory(ctx context.Context, used, limit int64) error {
 	}
 	if rising {
 		g.least = used
+		lower(sessions) // new clients would delay the next queries
 	}
 	if bytes := dangerousStatement(sessions, used, limit); bytes != g.suspected {
 		g.suspected = bytes

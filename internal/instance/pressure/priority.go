@@ -24,10 +24,14 @@ func (g *guard) lowerClients(ctx context.Context) error {
 	}
 	g.lowered = time.Now()
 	sessions, err := g.sessions(ctx)
+	lower(sessions)
+	return err
+}
+
+func lower(sessions []session) {
 	for _, s := range sessions {
 		if s.isClient() {
 			_ = unix.Setpriority(unix.PRIO_PROCESS, s.thread, clientNice) // the thread may have exited
 		}
 	}
-	return err
 }

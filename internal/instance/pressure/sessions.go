@@ -5,6 +5,7 @@ package pressure
 import (
 	"context"
 	"fmt"
+	"time"
 )
 
 // ofThread sums some instruments for a large session.
@@ -39,10 +40,17 @@ func (g *guard) sessions(ctx context.Context) ([]session, error) {
 	return all, rows.Err()
 }
 
-// addAggregates reads how much of its collected values each session will copy into a result.
+// addAggregates reads how much of its collected values each session will copy into a result. A lookup can take
+// many milliseconds, in which the sessions grow. So after checkInterval, the rest are taken to be like the others.
 func (g *guard) addAggregates(ctx context.Context, sessions []session) {
+	var longestSeen int64
+	begun := time.Now()
 	for i, s := range sessions {
 		if s.collected < miB {
+			continue
+		}
+		if longestSeen > 0 && time.Since(begun) > checkInterval {
+			sessions[i].result = resultGrowth(s.collected, longestSeen, 0)
 			continue
 		}
 		var longest, built int64
@@ -50,7 +58,7 @@ func (g *guard) addAggregates(ctx context.Context, sessions []session) {
 			FROM performance_schema.threads t JOIN performance_schema.variables_by_thread USING (THREAD_ID)
 			WHERE PROCESSLIST_ID = ? AND VARIABLE_NAME = 'group_concat_max_len'`, s.id).Scan(&longest, &built)
 		if err == nil { // the session may have ended
-			sessions[i].result = resultGrowth(s.collected, longest, built)
+			sessions[i].result, longestSeen = resultGrowth(s.collected, longest, built), max(longestSeen, longest)
 		}
 	}
 }
