@@ -27,6 +27,7 @@ func (e *env) expectConfig(instance string, want map[string]string) {
 func correctedAt512Mi() map[string]string {
 	return map[string]string{
 		"temptable_max_ram": "1G", "temptable_max_mmap": "0", "parser_max_mem_size": "128M", "max_connections": "100", "table_definition_cache": "640",
+		"innodb_buffer_pool_size": "32M",
 	}
 }
 
