@@ -6,10 +6,7 @@ import (
 	"context"
 	"errors"
 
-	"github.com/go-sql-driver/mysql"
-
 	"github.com/keelson-dev/mysql-operator/internal/backup/undo"
-	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -51,8 +48,7 @@ func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server)
 	if err := w.awaitAcceptance(ctx, result.Finding); err != nil {
 		return err
 	}
-	config := mysql.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "unix", server.Socket, naming.AccountManager, server.Password
+	config := server.Login()
 	db, err := tables.Open(config)
 	if err != nil {
 		return err

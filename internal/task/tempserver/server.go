@@ -102,6 +102,16 @@ func (p Programs) Initialize(ctx context.Context, datadir string, extra ...strin
 	return errors.Join(err, os.RemoveAll(runDir))
 }
 
+// Login returns the settings for sessions of the administrator. They create no GTID, even if the server has a binlog.
+func (s *Server) Login() *driver.Config {
+	config := driver.NewConfig()
+	config.Net, config.Addr, config.User, config.Passwd = "unix", s.Socket, naming.AccountManager, s.Password
+	if s.binlogs != "" {
+		config.Params = map[string]string{"sql_log_bin": "0"}
+	}
+	return config
+}
+
 // Start starts mysqld and waits until it accepts connections. Later flags override the defaults. The caller must call
 // Stop or Kill; the server is also killed when ctx ends.
 func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*Server, error) {
@@ -111,18 +121,16 @@ func (p Programs) Start(ctx context.Context, datadir string, extra ...string) (*
 		return nil, err
 	}
 	s.Socket = filepath.Join(s.runDir, "mysqld.sock")
-	config := driver.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "unix", s.Socket, naming.AccountManager, s.Password
-	config.InterpolateParams, config.Logger = true, &driver.NopLogger{}
 	args := slices.Concat(flags(datadir, s.runDir), serverFlags(), extra)
 	guard, err := p.guardXA(ctx, datadir)
 	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.runDir))
 	}
 	if guard != nil {
-		args, config.Params = append(args, guard.flags()...), map[string]string{"sql_log_bin": "0"}
-		s.binlogs = binlogDir(datadir)
+		args, s.binlogs = append(args, guard.flags()...), binlogDir(datadir)
 	}
+	config := s.Login()
+	config.InterpolateParams, config.Logger = true, &driver.NopLogger{}
 	connector, err := driver.NewConnector(config)
 	if err != nil {
 		return nil, fmt.Errorf("configure connection: %w", err)

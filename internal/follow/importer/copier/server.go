@@ -9,10 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 
-	mysqldriver "github.com/go-sql-driver/mysql"
-
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
-	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -65,8 +62,7 @@ func (j *job) start(ctx context.Context) (err error) {
 	if j.server, err = j.Programs.Start(ctx, j.directory(), flags...); err != nil {
 		return err
 	}
-	config := mysqldriver.NewConfig()
-	config.Net, config.Addr, config.User, config.Passwd = "unix", j.server.Socket, naming.AccountManager, j.server.Password
+	config := j.server.Login()
 	if j.db, err = tables.OpenTarget(config); err == nil {
 		j.db.SetMaxIdleConns(maxSessions)
 	}
