@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a171b2b5b5eff780200ced7e28a9aa64b3ebd2a195813fd3b5ce226629971d58
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:14dcac5bc0ef2726ccd7e049a45dafee9226370fa35e97f7a6aa40fa02f63c9e
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6594,7 +6594,7 @@ properties:
       * **Upgrades and scaling.** Upgrade from MySQL 8.0 to 8.4 to 9.7, add or remove instances, resize them in place, change the
         StorageClass, or hibernate a cluster.
       * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
-      * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them.
+      * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them, unless it asks for another restore.
       * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
       * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
       * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
@@ -6712,7 +6712,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a171b2b5b5eff780200ced7e28a9aa64b3ebd2a195813fd3b5ce226629971d58
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:14dcac5bc0ef2726ccd7e049a45dafee9226370fa35e97f7a6aa40fa02f63c9e
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
