@@ -35,5 +35,5 @@ func DescribeApplierError(number int, message string) string {
 	if cause == "" {
 		return text
 	}
-	return text + ": " + withoutValues(number, strings.TrimSpace(cause))
+	return text + ": " + MessageWithoutValues(number, strings.TrimSpace(cause))
 }

@@ -31,16 +31,16 @@ func WithoutCredentials(message string) string {
 // WithoutValues removes what may be a value of a row from the server's answer. It changes and returns err.
 func WithoutValues(err error) error {
 	if answer, ok := errors.AsType[*mysql.MySQLError](err); ok {
-		answer.Message = withoutValues(int(answer.Number), answer.Message)
+		answer.Message = MessageWithoutValues(int(answer.Number), answer.Message)
 	}
 	return err
 }
 
-// withoutValues keeps the message of an error that quotes only the names of objects.
-func withoutValues(number int, message string) string {
+// MessageWithoutValues keeps the message of an error that quotes only the names of objects.
+func MessageWithoutValues(number int, message string) string {
 	if slices.Contains([]int{
 		1007, 1008, 1044, 1048, 1049, 1050, 1051, 1054, 1060, 1061, 1091, 1114, 1142, 1146, 1153, 1197, 1264, 1304, 1305, 1356, 1406,
-		1449, 1451, 1452, 1524, 1537, 1539, 3161, 3170, 3819, 13146,
+		1449, 1451, 1452, 1524, 1537, 1539, 3102, 3161, 3170, 3763, 3819, 13146,
 	}, number) {
 		return message
 	}

@@ -10,6 +10,7 @@ import (
 	"io"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -88,14 +89,24 @@ func (w *restoration) runScript(ctx context.Context, server *tempserver.Server, 
 	if err == nil {
 		return nil
 	}
-	if err = output.Explain("load the dump", err); !refusedStatement(output.String()) {
+	if err = loadError(output, err); !refusedStatement(output.String()) {
 		return err
 	}
 	return task.Permanent(fmt.Errorf("%w; backup %s is of MySQL %s: restore it on the nearest version, or correct "+
 		"the object on a copy of the source, and back up that copy", err, backup.ID, backup.MySQLVersion))
 }
 
-var statementError = regexp.MustCompile(`(?m)^ERROR (\d{4}) \(\w+\) at line `)
+var statementError = regexp.MustCompile(`(?m)^ERROR (\d{4}) \(\w+\) at line \d+[^:]*: (.*)`)
+
+// loadError explains a failure of mysql without the statement and the values that it prints.
+func loadError(output *tempserver.Output, err error) error {
+	match := statementError.FindStringSubmatch(output.String())
+	if match == nil {
+		return output.Explain("load the dump", err)
+	}
+	number, _ := strconv.Atoi(match[1]) // four digits
+	return fmt.Errorf("load the dump: %s%s (%w)", strings.TrimSuffix(match[0], match[2]), mysql.MessageWithoutValues(number, match[2]), err)
+}
 
 // refusedStatement reports whether the output of mysql has an error that the same dump would cause again. The client's
 // own errors (2000 to 2999), a shutdown and a lack of disk space or memory are not.
@@ -114,7 +125,7 @@ func convertToInnoDB(ctx context.Context, db *sql.DB) error {
 	for _, table := range tables {
 		if err := inSession(ctx, db, mode, `ALTER TABLE `+table+` ENGINE = InnoDB, ROW_FORMAT = DEFAULT`); err != nil {
 			return task.Permanent(fmt.Errorf("table %s cannot be converted to InnoDB, the only engine of a cluster; "+
-				"convert it on a copy of the source, and back up that copy: %w", table, err))
+				"convert it on a copy of the source, and back up that copy: %w", table, mysql.WithoutValues(err)))
 		}
 	}
 	return err
@@ -163,7 +174,7 @@ func (w *restoration) rebuildTables(ctx context.Context, db *sql.DB, backup plan
 		if err := inSession(ctx, db, session, `ALTER TABLE `+table+` FORCE, ALGORITHM = COPY`); err != nil {
 			// The rows are complete, and a failed ALTER TABLE leaves them as they are.
 			w.warn(fmt.Sprintf("the full-text indexes or generated columns of %s may differ from the source's, because "+
-				"rebuilding the table failed: %v", table, err))
+				"rebuilding the table failed: %v", table, mysql.WithoutValues(err)))
 			w.mayDiffer(causeRebuild, table, "")
 		}
 	}

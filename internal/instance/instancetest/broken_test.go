@@ -4,6 +4,7 @@ package instancetest
 
 import (
 	"fmt"
+	"os"
 	"strings"
 	"testing"
 	"time"
@@ -60,6 +61,14 @@ func TestBrokenReplicaReportsConsistently(t *testing.T) {
 		t.Errorf("it is reported as broken after %s, but some errors are transient", took)
 	}
 	w.consistently("db-1", "its applier is broken", broken)
+	const value = "Duplicate entry '1'"
+	n := w.instances["db-1"]
+	if whole, err := os.ReadFile(n.setup.Paths.ErrorLog()); !strings.Contains(string(whole), value) {
+		t.Errorf("the file of the error log lacks the row's value: %v", err)
+	}
+	if n.logged(value) || !n.logged(" on table app.t: Duplicate entry [redacted]") {
+		t.Error("the container's log must name the table and the cause, without the row's value")
+	}
 	w.execUnlogged("db-1", "DELETE FROM app.t WHERE id = 1")
 	w.await("db-1", "it applies again", func(s *wire.Snapshot) bool {
 		return s.GetServer().GetApplierRunning() && s.GetServer().GetApplierError() == ""

@@ -86,6 +86,9 @@ func (p Paths) InitFile() string { return filepath.Join(p.Run, "init.sql") }
 // PIDFile returns mysqld's pid file.
 func (p Paths) PIDFile() string { return filepath.Join(p.Run, "mysqld.pid") }
 
+// ErrorLog returns the file with the end of mysqld's error log, including the data that the container's log omits.
+func (p Paths) ErrorLog() string { return filepath.Join(p.Run, "error.log") }
+
 // Shortage returns the file that exists while mysqld recovers from an OOM kill.
 func (p Paths) Shortage() string { return filepath.Join(p.Run, "memory-shortage.json") }
 

@@ -3,10 +3,11 @@
 package mysqld
 
 import (
+	"os"
 	"sync"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/errorlog"
 )
 
 const (
@@ -36,7 +37,7 @@ func (l *errorLog) onShutdown(handler func()) {
 	l.unexpectedShutdown = handler
 }
 
-func (l *errorLog) add(e supervisor.LogLine, now time.Time) {
+func (l *errorLog) add(e errorlog.Line, now time.Time) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	switch {
@@ -90,4 +91,19 @@ func (c *recurringWarning) active(now time.Time) (lasts time.Duration, is bool) 
 		return 0, false
 	}
 	return c.last.Sub(c.first), true
+}
+
+// keptBytes is the size at which the file of whole lines replaces the previous one. Both are in memory.
+const keptBytes = 256 << 10
+
+// keepLine appends a line with its data to a file that only those can read who may exec into the pod. It ignores
+// errors, because the container's log still gets the line without the data.
+func keepLine(path, line string) {
+	if info, err := os.Stat(path); err == nil && info.Size() >= keptBytes {
+		_ = os.Rename(path, path+".1")
+	}
+	if file, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE, fileMode); err == nil { //nolint:gosec // a path of the layout
+		_, _ = file.WriteString(line + "\n")
+		_ = file.Close()
+	}
 }

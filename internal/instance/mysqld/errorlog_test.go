@@ -6,7 +6,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/errorlog"
 )
 
 // InnoDB logs a long semaphore wait about every 30 seconds, but does not log its end.
@@ -30,7 +30,7 @@ func TestSemaphoreWaitLastsWhileWarningRepeats(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var l errorLog
 			for _, after := range c.logged {
-				l.add(supervisor.ParseLogLine(line), start.Add(after))
+				l.add(errorlog.Parse(line), start.Add(after))
 			}
 			if lasts, is := l.semaphoreWait(start.Add(c.asked)); lasts != c.lasts || is != c.is {
 				t.Errorf("semaphoreWait() = %s, %v, want %s, %v", lasts, is, c.lasts, c.is)
@@ -42,7 +42,7 @@ func TestSemaphoreWaitLastsWhileWarningRepeats(t *testing.T) {
 // The last error of a failing server is "Aborting"; the cause is in the error before it.
 func TestLastErrorSkipsAborting(t *testing.T) {
 	var l errorLog
-	for _, e := range []supervisor.LogLine{
+	for _, e := range []errorlog.Line{
 		{Priority: "Error", Code: "MY-010326", Message: "no space left"},
 		{Priority: "Warning", Code: "MY-010000", Message: "unrelated warning"},
 		{Priority: "Error", Code: codeAborting, Message: "Aborting"},
@@ -57,12 +57,12 @@ func TestLastErrorSkipsAborting(t *testing.T) {
 // A failed upgrade is rolled back together with the pod's log, so the message must name the table.
 func TestLastErrorNamesWhyTheDictionaryFailed(t *testing.T) {
 	var l errorLog
-	failed := supervisor.LogLine{Priority: "Error", Code: codeDictionaryFailed, Message: "Data Dictionary initialization failed."}
+	failed := errorlog.Line{Priority: "Error", Code: codeDictionaryFailed, Message: "Data Dictionary initialization failed."}
 	l.add(failed, time.Now())
 	if got := l.lastError(); got != failed.Message {
 		t.Errorf("without a cause, lastError() = %q", got)
 	}
-	cause := supervisor.LogLine{Priority: "Error", Code: "MY-015118", Message: "AUTO_INCREMENT is not supported (Table:floating)"}
+	cause := errorlog.Line{Priority: "Error", Code: "MY-015118", Message: "AUTO_INCREMENT is not supported (Table:floating)"}
 	l.add(cause, time.Now())
 	l.add(failed, time.Now())
 	if got := l.lastError(); got != cause.Message {

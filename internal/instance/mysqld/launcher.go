@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/errorlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
@@ -237,10 +238,14 @@ func (l *Launcher) Initialize(ctx context.Context, dir, first string) error {
 }
 
 func (l *Launcher) command(args []string, log *errorLog) supervisor.Command {
+	var filter errorlog.Filter
 	c := supervisor.Command{
 		Path: l.Paths.Mysqld, Args: slices.Concat(args, l.Extra), Cgroup: l.Paths.Cgroup,
 		DefaultEnv: mycnf.AllocatorEnvironment(runtime.GOMAXPROCS(0), cmp.Or(l.Paths.Cgroup.MemoryLimit(), l.MemoryLimit)),
-		Output:     func(line string) { l.logLine(line, log) },
+		Output: func(line string) {
+			keepLine(l.Paths.ErrorLog(), line)
+			l.logLine(filter.Next(line), log)
+		},
 	}
 	if l.Paths.Cgroup != "" { // outside a container, every other process would rank above mysqld
 		c.Nice = serverNice
@@ -249,11 +254,10 @@ func (l *Launcher) command(args []string, log *errorLog) supervisor.Command {
 }
 
 // logLine forwards a line of mysqld's log and records it in seen.
-func (l *Launcher) logLine(line string, seen *errorLog) {
-	if line == "" {
+func (l *Launcher) logLine(e errorlog.Line, seen *errorLog) {
+	if e.Message == "" {
 		return
 	}
-	e := supervisor.ParseLogLine(line)
 	seen.add(e, time.Now())
 	log := l.Log.WithName("mysqld")
 	values := []any{"priority", e.Priority, "code", e.Code, "subsystem", e.Subsystem, "thread", e.Thread}

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"time"
@@ -20,11 +19,6 @@ const (
 	loggerMysqld = "mysqld"
 	levelError   = "ERROR"
 )
-
-// crashOutput matches the lines of mysqld's crash handler that hold no data. Its other lines include the statement
-// that was running, which may span several lines.
-var crashOutput = regexp.MustCompile(`^(?:\S+ UTC - mysqld got signal \d+|Signal SIG[A-Z]+ |InnoDB: (?:Failing assertion|Assertion failure)|` +
-	`terminate called |\s*#\d+ 0x[0-9a-f]+ |\S*mysqld\S*\(.*\) \[0x[0-9a-f]+\]$|\S*mysqld: (?:\[ERROR\]|Can't|File|error while))`)
 
 // logEntry holds the only fields of a log line that a report may show.
 type logEntry struct {
@@ -84,7 +78,7 @@ func (e logEntry) isShown() bool {
 	case "slow", "general":
 		return false
 	case loggerMysqld:
-		return e.Code != "" || crashOutput.MatchString(e.Message)
+		return e.Code != "" || redact.IsCrashOutput(e.Message)
 	}
 	return true
 }

@@ -16,12 +16,14 @@ const (
 )
 
 var (
-	// harmless matches quotes that hold no data: an apostrophe, a file of the server, or the name of a bad option.
+	// harmless matches quotes that hold no data: an apostrophe, a file of the server, a channel, an error of the system,
+	// or the name of a bad option.
 	harmless = regexp.MustCompile(`(?i)\b(?:can|couldn|didn|doesn|don|hasn|isn|wasn|won)'t\b|` +
-		`\b(?:file|directory|tablespace|log|to|open|of):? '(?:\./|/var/lib/mysql/|/run/keelson/|/etc/keelson/)[\w./#-]*'|` +
-		`\bunknown (?:variable|option) '[\w.-]+['=]`)
+		`\b(?:file|directory|tablespace|log|to|open|of|writing):? '(?:\./|/var/lib/mysql/|/run/keelson/|/etc/keelson/)[\w./#-]*'|` +
+		`\bfor channel '\w*'|\berror number \d+ means '[\w /-]+'|\bunknown (?:variable|option) '[\w.-]+['=]`)
 	// introducer matches the words that are followed by a statement, a row or a credential.
-	introducer = regexp.MustCompile(`(?i)\bquery \(\w+\):|\b(?:query|statement|event scheduler):|\b(?:hex|asc) |` +
+	introducer = regexp.MustCompile(`(?i)\bquery \(\w+\):|\b(?:query|statement):|\b(?:hex|asc) |\(info_bits=|` +
+		`\bevent scheduler:(?: \[[^\]]*\]\.?\[[^\]]*\])?|` +
 		`\bfor value |\bidentified |\bunknown variable '[\w.-]+=|password is generated|` +
 		`(?:password|passwd|pwd|secret|token|key)\w*\s*[=:]|://[^\s/]*:`)
 	// data matches a quote or the beginning of a statement.
@@ -49,3 +51,11 @@ func Text(text string) string {
 	}
 	return strings.ToValidUTF8(text[:end], "") + Mark
 }
+
+// crashOutput matches the lines of mysqld's crash handler that hold no data. Its other lines include the statement
+// that was running, which may span several lines.
+var crashOutput = regexp.MustCompile(`^(?:\S+ UTC - mysqld got signal \d+|Signal SIG[A-Z]+ |InnoDB: (?:Failing assertion|Assertion failure)|` +
+	`terminate called |\s*#\d+ 0x[0-9a-f]+ |(?:/|\S*mysqld)\S*\(.*\) \[0x[0-9a-f]+\]$|\S*mysqld: (?:\[ERROR\]|Can't|File|error while))`)
+
+// IsCrashOutput reports whether a line of mysqld that has no error code is known to be free of data.
+func IsCrashOutput(line string) bool { return crashOutput.MatchString(line) }

@@ -12,6 +12,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/errorlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
@@ -24,7 +25,7 @@ type Programs struct {
 // Command returns a command that is killed when ctx ends, and the end of its standard error.
 func (p Programs) Command(ctx context.Context, name string, args ...string) (*exec.Cmd, *Output) {
 	cmd := exec.CommandContext(ctx, filepath.Join(p.Dir, name), args...) //nolint:gosec // a program of the MySQL image
-	output := &Output{}
+	output := &Output{server: name == "mysqld"}
 	cmd.Stderr, cmd.WaitDelay = output, time.Second
 	return cmd, output
 }
@@ -43,6 +44,8 @@ func (p Programs) Version(ctx context.Context) (version.MySQL, error) {
 type Output struct {
 	mu   sync.Mutex
 	text []byte
+	// server is true for the error log of mysqld. cut is true once its beginning is gone.
+	server, cut bool
 }
 
 // Write implements io.Writer.
@@ -52,7 +55,7 @@ func (o *Output) Write(p []byte) (int, error) {
 	defer o.mu.Unlock()
 	o.text = append(o.text, p...)
 	if extra := len(o.text) - limit; extra > limit {
-		o.text = slices.Clone(o.text[extra:])
+		o.text, o.cut = slices.Clone(o.text[extra:]), true
 	}
 	return len(p), nil
 }
@@ -64,10 +67,26 @@ func (o *Output) String() string {
 	return string(o.text)
 }
 
+// lines returns what has been kept, without the data in an error log.
+func (o *Output) lines() (lines []string) {
+	o.mu.Lock()
+	defer o.mu.Unlock()
+	filter := errorlog.Filter{Serving: o.cut}
+	for text := range strings.SplitSeq(strings.TrimSpace(string(o.text)), "\n") {
+		if o.server {
+			text = filter.Next(text).String()
+		}
+		if text != "" {
+			lines = append(lines, text)
+		}
+	}
+	return lines
+}
+
 // Explain wraps an error with the program's first error lines, or else its last lines.
 func (o *Output) Explain(action string, err error) error {
 	const most = 3
-	lines := strings.Split(strings.TrimSpace(o.String()), "\n")
+	lines := o.lines()
 	failures := slices.DeleteFunc(slices.Clone(lines), func(line string) bool { return !strings.Contains(line, "[ERROR]") })
 	if len(failures) > 0 {
 		lines = failures[:min(len(failures), most)]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package supervisor
+package errorlog
 
 import (
 	"encoding/json"
@@ -8,8 +8,8 @@ import (
 	"strings"
 )
 
-// LogLine is one line of mysqld's error log.
-type LogLine struct {
+// Line is one line of mysqld's error log.
+type Line struct {
 	Priority  string // System, Error, Warning or Note; empty for a line that is not in the log's format
 	Code      string // MY-010931
 	Subsystem string
@@ -17,9 +17,17 @@ type LogLine struct {
 	Message   string
 }
 
-// ParseLogLine reads a line of the error log in either of its formats, log_sink_json's or the traditional
+// String returns the line without its time and thread.
+func (l Line) String() string {
+	if l.Code == "" {
+		return l.Message
+	}
+	return "[" + strings.ToUpper(l.Priority) + "] [" + l.Code + "] [" + l.Subsystem + "] " + l.Message
+}
+
+// Parse reads a line of the error log in either of its formats, log_sink_json's or the traditional
 // "time thread [Priority] [Code] [Subsystem] message". Anything else becomes the message as it is.
-func ParseLogLine(line string) LogLine {
+func Parse(line string) Line {
 	if strings.HasPrefix(line, "{") {
 		if l, ok := parseJSON(line); ok {
 			return l
@@ -27,19 +35,19 @@ func ParseLogLine(line string) LogLine {
 	}
 	fields := strings.SplitN(line, " ", 6)
 	if len(fields) < 6 || !bracketed(fields[2]) || !bracketed(fields[3]) || !bracketed(fields[4]) {
-		return LogLine{Message: line}
+		return Line{Message: line}
 	}
 	thread, err := strconv.Atoi(fields[1])
 	if err != nil {
-		return LogLine{Message: line}
+		return Line{Message: line}
 	}
-	return LogLine{
+	return Line{
 		Priority: priority(inner(fields[2])), Code: inner(fields[3]), Subsystem: inner(fields[4]),
 		Thread: thread, Message: fields[5],
 	}
 }
 
-func parseJSON(line string) (LogLine, bool) {
+func parseJSON(line string) (Line, bool) {
 	var j struct {
 		Label     string `json:"label"`
 		Code      string `json:"err_code_str"`
@@ -50,14 +58,14 @@ func parseJSON(line string) (LogLine, bool) {
 		Message   string `json:"msg"`
 	}
 	if err := json.Unmarshal([]byte(line), &j); err != nil || j.Message == "" {
-		return LogLine{}, false
+		return Line{}, false
 	}
 	code := j.Code
 	if code == "" && j.Number > 0 {
 		digits := strconv.Itoa(j.Number)
 		code = "MY-" + strings.Repeat("0", max(0, 6-len(digits))) + digits
 	}
-	return LogLine{Priority: priority(j.Label), Code: code, Subsystem: j.Subsystem, Thread: j.Thread, Message: j.Message}, true
+	return Line{Priority: priority(j.Label), Code: code, Subsystem: j.Subsystem, Thread: j.Thread, Message: j.Message}, true
 }
 
 func bracketed(field string) bool {
