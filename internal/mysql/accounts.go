@@ -273,17 +273,20 @@ func (s *Server) terminate(ctx context.Context, session Session) error {
 	if !session.IsDumpThread || asked && now().Sub(since) >= dumpExitTimeout {
 		return s.kill(ctx, session.ID)
 	}
-	err := s.execKill(ctx, `KILL QUERY %d`, session.ID)
+	err := execKill(ctx, s.db, `KILL QUERY %d`, session.ID)
 	if err == nil && !asked { // start the timeout now: on a busy server, KILL QUERY alone may take that long
 		s.killQuerySent[session.ID] = now()
 	}
 	return err
 }
 
-func (s *Server) kill(ctx context.Context, id uint64) error { return s.execKill(ctx, `KILL %d`, id) }
+func (s *Server) kill(ctx context.Context, id uint64) error { return Kill(ctx, s.db, id) }
 
-func (s *Server) execKill(ctx context.Context, statement string, id uint64) error {
-	_, err := s.db.ExecContext(ctx, fmt.Sprintf(statement, id))
+// Kill kills a session. It is not an error if the session has already ended.
+func Kill(ctx context.Context, db Querier, id uint64) error { return execKill(ctx, db, `KILL %d`, id) }
+
+func execKill(ctx context.Context, db Querier, statement string, id uint64) error {
+	_, err := db.ExecContext(ctx, fmt.Sprintf(statement, id))
 	if ErrorNumber(err) == erNoSuchThread {
 		return nil // the session has already ended
 	}

@@ -189,8 +189,8 @@ func lastOneLeads(t *testing.T, c *mysqlv1.MySQLCluster, a app, last string, rep
 	}
 }
 
-// farBehind verifies that a replica with a large apply backlog is not promoted, because clients would wait for it.
-// Another replica is promoted instead, or the old primary resumes after its restart.
+// farBehind verifies that a replica with a large apply backlog is not promoted if another one has none. If all are
+// blocked, the operator kills the blocking sessions, and any instance may become the primary.
 func farBehind(t *testing.T, c *mysqlv1.MySQLCluster, a app, behind ...string) {
 	var ends []func()
 	for _, name := range behind {
@@ -200,7 +200,7 @@ func farBehind(t *testing.T, c *mysqlv1.MySQLCluster, a app, behind ...string) {
 	readsThrough(t, c, slices.DeleteFunc(replicas(c), func(name string) bool { return slices.Contains(behind, name) })...)
 	comesBack(t, c, func(primary string) { signal(t, c, primary, "KILL") })
 	a.isServed(t)
-	if now := read(t, c); slices.Contains(behind, now.Status.HA.Primary) {
+	if now := read(t, c); len(behind) < len(replicas(c)) && slices.Contains(behind, now.Status.HA.Primary) {
 		t.Errorf("%s is the primary, and cannot have applied everything", now.Status.HA.Primary)
 	}
 	for _, end := range ends {

@@ -21,6 +21,8 @@ const (
 	OrderSetRole    OrderKind = "SetRole"
 	// OrderRewind truncates unacknowledged transactions from the end of the binlog.
 	OrderRewind OrderKind = "Rewind"
+	// OrderUnblock kills the client sessions whose locks a replica's applier waits for.
+	OrderUnblock OrderKind = "Unblock"
 )
 
 // Order is a command to one instance. It is sent with the (cluster UID, epoch, revision, primary) of the persisted HA.

@@ -191,7 +191,7 @@ func Plan(v View) Decision {
 	for _, p := range problems() {
 		if d, applies := p.decide(v); applies {
 			pruneKept(d.Persist)
-			return withFinalWait(v, withRequeue(v, withWatermark(v, withOverdue(v, d))))
+			return withFinalWait(v, withRequeue(v, withWatermark(v, withOverdue(v, withUnblock(v, d)))))
 		}
 	}
 	return Decision{Reason: ReasonHealthy}

@@ -274,6 +274,8 @@ type Report struct {
 	Hang Hang
 	// CatchUp is the estimated time to apply what it has received. Releases before 0.5.0 send none.
 	CatchUp Known[time.Duration]
+	// Blocked is true if its applier waits for a client's lock. Releases before 0.6.0 never report that.
+	Blocked bool
 }
 
 // HangKind is the symptom of a hang.

@@ -169,6 +169,8 @@ func buildOrder(s *scope, o planner.Order) (any, error) {
 		return buildRole(s, header, o)
 	case planner.OrderRewind:
 		return &wire.RewindOrder{Order: header, Discard: o.Discard.String()}, nil
+	case planner.OrderUnblock:
+		return &wire.UnblockOrder{}, nil
 	}
 	return nil, fmt.Errorf("unknown kind %q", o.Kind)
 }

@@ -107,6 +107,8 @@ func (p *Pool) Send(ctx context.Context, key client.Key, order any) error {
 		_, err = p.pool.Clone(ctx, key, o)
 	case *wire.RewindOrder:
 		_, err = p.pool.Rewind(ctx, key, o)
+	case *wire.UnblockOrder:
+		err = p.pool.Unblock(ctx, key, o)
 	case *wire.VersionOrder:
 		err = p.pool.ChangeVersion(ctx, key, o)
 	default:

@@ -18,6 +18,8 @@ type work struct {
 	statement string
 	// waitsForLock is true if that transaction waits for a metadata lock.
 	waitsForLock bool
+	// blocked is true if any worker waits for a client's lock.
+	blocked bool
 	// oldest are the tables of that transaction, and all those of every worker, each once per worker.
 	oldest, all []table
 }

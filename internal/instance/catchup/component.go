@@ -8,10 +8,13 @@ import (
 	"sync"
 	"time"
 
+	"google.golang.org/protobuf/proto"
+
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
@@ -28,16 +31,25 @@ const (
 
 // New returns the component. db returns the pool for sampling the workers, or nil while there is none.
 func New(db func() *sql.DB) component.Registration {
-	return component.Registration{Name: "catchup", Component: estimator{db}}
+	u := &unblocker{ordered: make(chan struct{}, 1)}
+	return component.Registration{Name: "catchup", Component: estimator{db, u}, Services: []server.Service{{
+		Desc: &wire.Applier_ServiceDesc, Impl: u, Callers: map[string][]string{"Unblock": {naming.IdentityOperator}},
+	}}}
 }
 
-type estimator struct{ db func() *sql.DB }
+type estimator struct {
+	db        func() *sql.DB
+	unblocker *unblocker
+}
 
 // Run implements component.Component. It takes its readings from the snapshots, and never waits for mysqld.
 func (e estimator) Run(ctx context.Context, env component.Env) error {
 	var meter Meter
 	causes := &finder{db: e.db, env: env}
 	defer causes.tasks.Wait()
+	ctx, cancel := context.WithCancel(ctx) // after a panic, the wait would otherwise never end
+	defer cancel()
+	causes.tasks.Go(func() { e.unblocker.run(ctx, e.db, env.Log) })
 	defer env.Report(func(r *server.Reports) { r.CatchUp = nil })
 	for {
 		snapshot, changed := env.Latest()
@@ -45,7 +57,7 @@ func (e estimator) Run(ctx context.Context, env component.Env) error {
 		var renew <-chan time.Time
 		if r, known := readingOf(snapshot, time.Now()); known {
 			estimate = meter.Observe(r)
-			estimate.Cause = causes.find(ctx, estimate)
+			estimate.Cause, estimate.Blocked = causes.find(ctx, estimate)
 			if r.Backlog > 0 {
 				renew = time.After(renewInterval)
 			}
@@ -83,18 +95,18 @@ type sample struct {
 	work work
 }
 
-// find returns wire.CatchUp.Cause.
-func (f *finder) find(ctx context.Context, estimate *wire.CatchUp) string {
+// find returns wire.CatchUp.Cause and Blocked.
+func (f *finder) find(ctx context.Context, estimate *wire.CatchUp) (text string, blocked bool) {
 	db := f.db()
 	if db == nil || estimate.Time() < lagging || estimate.GetApplierStopped() {
-		return ""
+		return "", false
 	}
-	before := f.samples.Last()
+	before, current := f.samples.Last(), proto.CloneOf(estimate) // the caller changes it
 	latest := f.samples.Poll(&f.tasks, func() sample {
 		ctx, cancel := context.WithTimeout(ctx, sampleTimeout)
 		defer cancel()
 		at := time.Now()
-		w, err := readWork(ctx, db)
+		w, err := readWork(ctx, db, current)
 		if err != nil {
 			f.env.Log.V(1).Info("Failed to find the cause of the lag", "err", err.Error())
 		}
@@ -102,10 +114,10 @@ func (f *finder) find(ctx context.Context, estimate *wire.CatchUp) string {
 	})
 	if latest == nil || time.Since(latest.at) > 3*poll.Interval { // from an earlier lag
 		f.tables = tally{}
-		return cause(estimate, work{}, table{})
+		return cause(estimate, work{}, table{}), false
 	}
 	if latest != before {
 		f.tables.add(latest.work.all)
 	}
-	return cause(estimate, latest.work, f.tables.busiest)
+	return cause(estimate, latest.work, f.tables.busiest), mayBeBlocked(estimate) && latest.work.blocked
 }

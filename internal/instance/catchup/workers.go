@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
@@ -36,8 +37,8 @@ type workerRow struct {
 	pending                 bool
 }
 
-// readWork samples the applier's workers.
-func readWork(ctx context.Context, pool *sql.DB) (w work, err error) {
+// readWork samples the applier's workers. Only for a stalled applier does it list row locks, which slows InnoDB.
+func readWork(ctx context.Context, pool *sql.DB, estimate *wire.CatchUp) (w work, err error) {
 	db, err := pool.Conn(ctx)
 	if err != nil {
 		return w, fmt.Errorf("connect: %w", err)
@@ -46,7 +47,16 @@ func readWork(ctx context.Context, pool *sql.DB) (w work, err error) {
 	if _, err := db.ExecContext(ctx, `SET SESSION show_gipk_in_create_table_and_information_schema = ON`); err != nil {
 		return w, fmt.Errorf("show generated primary keys: %w", err)
 	}
-	return listWork(ctx, db)
+	if w, err = listWork(ctx, db); err != nil || !mayBeBlocked(estimate) {
+		return w, err
+	}
+	blockers, err := listBlockers(ctx, db)
+	w.blocked = len(blockers) > 0
+	return w, err
+}
+
+func mayBeBlocked(estimate *wire.CatchUp) bool {
+	return estimate.GetStalledMilliseconds() >= lagging.Milliseconds()
 }
 
 func listWork(ctx context.Context, db *sql.Conn) (w work, err error) {

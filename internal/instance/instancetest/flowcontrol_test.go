@@ -21,6 +21,7 @@ const (
 func TestFlowControl(t *testing.T) {
 	runWithOperator(t, []scenario{
 		{"a lagging replica names the cause", lagNamesItsCause},
+		{"sessions that block the appliers do not postpone a failover", blockersDoNotPostponeFailover},
 		{"commits are delayed only while that helps", commitsAreDelayedWhileThatHelps},
 	})
 }

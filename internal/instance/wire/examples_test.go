@@ -114,6 +114,7 @@ func examples() map[string]proto.Message {
 		"room":       &wire.AskReply{Instance: "db-1", TemporaryRoomBytes: 1 << 30},
 		"behind":     &wire.AskReply{Instance: "db-1", CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 1000, ApplierStopped: true}},
 		"suspect":    &wire.SuspectRequest{StatementBytes: 15 << 20},
+		"blocked":    &wire.Snapshot{Instance: "db-1", CatchUp: &wire.CatchUp{Blocked: true}},
 		"set-bound":  &wire.SetBoundRequest{Milliseconds: 2000},
 		"ask":        &wire.AskRequest{Instance: "db-0"},
 		"ask-reply":  &wire.AskReply{Instance: "db-1", Marker: markerOfReplica(), Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7"}, SourceUuid: uuid0, Locked: []string{"keelson_repl_2"}},

@@ -1345,8 +1345,11 @@ type CatchUp struct {
 	// earlier_milliseconds is the time for the backlog that had built up before the applier last committed, at its speed
 	// without long transactions.
 	EarlierMilliseconds int64 `protobuf:"varint,6,opt,name=earlier_milliseconds,json=earlierMilliseconds,proto3" json:"earlier_milliseconds,omitempty"`
-	unknownFields       protoimpl.UnknownFields
-	sizeCache           protoimpl.SizeCache
+	// blocked is true if the applier waits for a client's lock, which Applier.Unblock would release. Releases before 0.6.0
+	// do not send it.
+	Blocked       bool `protobuf:"varint,7,opt,name=blocked,proto3" json:"blocked,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
 }
 
 func (x *CatchUp) Reset() {
@@ -1419,6 +1422,13 @@ func (x *CatchUp) GetEarlierMilliseconds() int64 {
 		return x.EarlierMilliseconds
 	}
 	return 0
+}
+
+func (x *CatchUp) GetBlocked() bool {
+	if x != nil {
+		return x.Blocked
+	}
+	return false
 }
 
 // ServerCertificate is an instance's use of the certificate from spec.tls.secretRef.
@@ -2921,14 +2931,15 @@ const file_wire_proto_rawDesc = "" +
 	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemory\x12\x1a\n" +
 	"\bnumbered\x18F \x01(\tR\bnumberedB\t\n" +
 	"\a_errantB\x1c\n" +
-	"\x1a_max_catch_up_milliseconds\"\xe6\x01\n" +
+	"\x1a_max_catch_up_milliseconds\"\x80\x02\n" +
 	"\aCatchUp\x12\"\n" +
 	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x12\n" +
 	"\x04rate\x18\x02 \x01(\x01R\x04rate\x121\n" +
 	"\x14stalled_milliseconds\x18\x03 \x01(\x03R\x13stalledMilliseconds\x12'\n" +
 	"\x0fapplier_stopped\x18\x04 \x01(\bR\x0eapplierStopped\x12\x14\n" +
 	"\x05cause\x18\x05 \x01(\tR\x05cause\x121\n" +
-	"\x14earlier_milliseconds\x18\x06 \x01(\x03R\x13earlierMilliseconds\"k\n" +
+	"\x14earlier_milliseconds\x18\x06 \x01(\x03R\x13earlierMilliseconds\x12\x18\n" +
+	"\ablocked\x18\a \x01(\bR\ablocked\"k\n" +
 	"\x11ServerCertificate\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\tR\brevision\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\tR\vfingerprint\x12\x18\n" +

@@ -25,6 +25,8 @@ func Order(instance string, message any) (planner.HA, planner.Order) {
 		header, o.Kind, o.Donor, o.Reprovision = m.GetOrder(), planner.OrderClone, m.GetDonor(), m.GetReprovision()
 	case *wire.RewindOrder:
 		header, o.Kind, o.Discard = m.GetOrder(), planner.OrderRewind, gtid.MustParse(m.GetDiscard())
+	case *wire.UnblockOrder:
+		o.Kind = planner.OrderUnblock
 	case *wire.RoleOrder:
 		header, o.Kind = m.GetOrder(), planner.OrderSetRole
 		o.Role, o.InSync, o.MinInSync = convert.Role(m.GetRole()), convert.Members(m.GetInSync()), int(m.GetMinInSync())

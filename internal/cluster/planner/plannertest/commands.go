@@ -62,6 +62,7 @@ func commands() map[string]func(*script, []string) error {
 		"load-pool":    (*script).loadPool,                           // load-pool c-1 20s: time to load the buffer pool after a start
 		"long-backup":  forEachInstance((*Instance).beginLongBackup), // the donor runs low on space
 		"end-backup":   forEachInstance((*Instance).endBackup),
+		"reader":       forEachInstance((*Instance).beginReader), // an idle transaction blocks the applier
 		"no-estimate":  forEachInstance(func(i *Instance) { i.NoEstimate = true }),
 
 		"cut":      link((*World).Cut),  // cut c-0 operator

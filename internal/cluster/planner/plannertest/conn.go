@@ -3,6 +3,7 @@
 package plannertest
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -140,6 +141,10 @@ func (s *server) apply() {
 	if s.applying || s.isPrimary || !s.waits() || s.i.recipients > 0 || d.applierError != "" {
 		return
 	}
+	if s.reader {
+		s.blockedAt = cmp.Or(s.blockedAt, s.w.now)
+		return
+	}
 	s.applying = true
 	upTo := len(d.log)
 	takes := s.i.Behind + s.w.between(time.Millisecond, 50*time.Millisecond)
@@ -157,10 +162,29 @@ func (s *server) apply() {
 	})
 }
 
-// catchUp returns the time until everything received is applied.
+// beginReader opens a transaction on a replica, whose lock blocks the next transaction that it receives.
+func (i *Instance) beginReader() {
+	if s := i.server; s != nil && s.up && i.disk.marker.Role == planner.RoleReplica {
+		s.reader = true
+	}
+}
+
+// endReader ends that transaction.
+func (i *Instance) endReader() {
+	if s := i.server; s != nil && s.reader {
+		s.reader, s.blockedAt = false, 0
+		s.awake(s.apply)
+	}
+}
+
+// catchUp returns the time until everything received is applied. Like the real estimate, it takes a blocked applier for
+// one that is halfway through a long transaction.
 func (s *server) catchUp() (left time.Duration) {
 	if s.isPrimary || !s.waits() {
 		return 0
+	}
+	if s.blockedAt > 0 {
+		return s.i.since(s.blockedAt)
 	}
 	if s.applying {
 		left = max(0, s.appliesAt-s.w.now)

@@ -16,6 +16,11 @@ func (w *World) Deliver(from planner.HA, o planner.Order) (refused string) {
 		return "no connection"
 	}
 	switch {
+	case o.Kind == planner.OrderUnblock: // it has no epoch, and is not stored
+		if s := i.server; s != nil && s.blockedAt > 0 {
+			i.endReader()
+		}
+		return ""
 	case i.hang.OfDisk() && o.Role != planner.RoleFenced:
 		return "the order cannot be stored" // only a fence is still carried out (HA rule M12)
 	case i.job != nil:
@@ -37,6 +42,7 @@ func (w *World) Deliver(from planner.HA, o planner.Order) (refused string) {
 		return i.rewind(from, o)
 	case planner.OrderSetRole:
 		return i.setRole(from, o)
+	case planner.OrderUnblock:
 	}
 	return "unknown order"
 }

@@ -57,7 +57,7 @@ func (i *Instance) Report() planner.Report {
 	if s := i.server; s != nil && s.up {
 		r.Server = planner.Of(s.report())
 		if !i.NoEstimate {
-			r.CatchUp = planner.Of(s.catchUp())
+			r.CatchUp, r.Blocked = planner.Of(s.catchUp()), s.blockedAt > 0
 		}
 		r.Ready = m.Role == planner.RoleReplica || s.open
 	}

@@ -23,6 +23,8 @@ func (s *server) primaryStep(m *planner.Marker) time.Duration {
 	switch {
 	case s.conn != nil:
 		s.stopReceiver()
+	case s.reader:
+		s.i.endReader() // a new primary disconnects its clients before it applies its backlog
 	case !s.isPrimary && s.waits():
 		s.apply()
 		return poll / 5

@@ -114,6 +114,11 @@ func (s Scenario) withBacklogs(rng *rand.Rand) Scenario {
 		s.Spec.MaxCatchUp = time.Duration(1+rng.IntN(3)) * time.Second
 		s.Faults = append(s.Faults, Fault{Kind: "fall behind", A: rng.IntN(n), For: time.Duration(5+rng.IntN(15)) * time.Second})
 	}
+	if rng.IntN(6) == 0 {
+		for i := range 1 + rng.IntN(n) {
+			s.Faults = append(s.Faults, Fault{Kind: "block applier", A: n - 1 - i, For: time.Duration(15+rng.IntN(15)) * time.Second})
+		}
+	}
 	return s
 }
 

@@ -44,6 +44,10 @@ type server struct {
 	// The running applier commits the log up to appliesUpTo at appliesAt.
 	appliesAt   time.Duration
 	appliesUpTo int
+	// reader is true while a client holds a lock that the applier needs. It has waited for it since blockedAt, if that
+	// is not 0.
+	reader    bool
+	blockedAt time.Duration
 }
 
 // slot is the position that one incarnation has acknowledged to this process. It outlives the replica (HA rule A3).

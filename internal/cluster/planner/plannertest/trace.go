@@ -64,6 +64,8 @@ func briefOrder(o planner.Order) string {
 		return fmt.Sprintf("%s: clone from %s", o.Instance, o.Donor)
 	case o.Kind == planner.OrderRewind:
 		return fmt.Sprintf("%s: rewind %s", o.Instance, o.Discard)
+	case o.Kind == planner.OrderUnblock:
+		return o.Instance + ": unblock"
 	case o.Kind == planner.OrderInitialize:
 		return o.Instance + ": initialize"
 	case o.Role == planner.RolePrimary:

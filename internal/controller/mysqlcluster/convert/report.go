@@ -38,7 +38,7 @@ func Report(s *wire.Snapshot) planner.Report {
 		}
 	}
 	if estimate := s.GetCatchUp(); estimate != nil {
-		r.CatchUp = planner.Of(estimate.Time())
+		r.CatchUp, r.Blocked = planner.Of(estimate.Time()), estimate.GetBlocked()
 	}
 	if m := s.GetMarker(); m != nil {
 		r.Marker = planner.Of(toMarker(m))
