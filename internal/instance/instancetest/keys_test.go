@@ -22,10 +22,12 @@ func (w *world) insertOutOfOrder(app *session) {
 	app.exec("CREATE TABLE ledger (v INT)")
 	slow, err := app.db.BeginTx(w.t.Context(), nil)
 	w.must(err)
-	_, err = slow.ExecContext(w.t.Context(), "INSERT INTO ledger VALUES (1)")
+	_, err = slow.ExecContext(w.t.Context(), "INSERT INTO ledger VALUES (0)")
 	w.must(err)
 	app.exec("INSERT INTO ledger VALUES (2)")
-	w.equal() // a lagging replica would apply both inserts in parallel, in either order
+	// Without a statement after that commit, a replica or a restore could apply both in parallel, in either order.
+	_, err = slow.ExecContext(w.t.Context(), "UPDATE ledger SET v = 1 WHERE v = 0")
+	w.must(err)
 	w.must(slow.Commit())
 }
 

@@ -143,7 +143,7 @@ func (s *Server) start(ctx context.Context) error {
 		return errors.Join(fmt.Errorf("start kube-apiserver and etcd from %s: %w", assets, err), s.environment.Stop())
 	}
 	// Environment.Start could install them too, but would remove the conversion webhook.
-	if _, err := envtest.InstallCRDs(s.config, envtest.CRDInstallOptions{CRDs: definitions.CRDs}); err != nil {
+	if err := install(ctx, s.config, definitions.CRDs); err != nil {
 		return errors.Join(fmt.Errorf("install custom resource definitions: %w", err), s.environment.Stop())
 	}
 
