@@ -80,7 +80,7 @@ func (g Guard) standIn(transactions map[binlog.XID]transaction, last string) (Ou
 	}
 	outcomes := Outcomes{}
 	for xid, t := range transactions {
-		if !isInternal(xid) && (!t.doubtful || t.outcome != binlog.Prepared) {
+		if !isInternal(xid) && (!t.doubtful && !t.patternOnly || t.outcome != binlog.Prepared) {
 			outcomes[xid] = t.outcome
 		}
 	}
@@ -104,7 +104,7 @@ func decide(transactions map[binlog.XID]transaction, path string) (s *survey, co
 		XA: func(xid binlog.XID, outcome binlog.Outcome) {
 			s.add(xid)
 			if t, known := transactions[xid]; known {
-				t.outcome = outcome
+				t.outcome, t.patternOnly = outcome, false
 				transactions[xid] = t
 			}
 		},

@@ -4,7 +4,6 @@ package xa
 
 import (
 	"fmt"
-	"maps"
 	"math/rand/v2"
 	"os"
 	"path/filepath"
@@ -57,10 +56,10 @@ func (r *rig) arm() Outcomes {
 
 func (r *rig) start(want []binlog.XID) {
 	r.t.Helper()
-	outcomes := r.arm()
-	maps.DeleteFunc(outcomes, func(_ binlog.XID, o binlog.Outcome) bool { return o != binlog.Prepared })
-	if len(outcomes) != len(want) {
-		r.t.Fatalf("the guard expects %d of %d transactions", len(outcomes), len(want))
+	for xid, outcome := range r.arm() {
+		if (outcome == binlog.Prepared) != slices.Contains(want, xid) {
+			r.t.Fatalf("the guard expects the outcome %d for %s", outcome, xid)
+		}
 	}
 	r.Server = r.StartAgain(r.t)
 	var got, wanted []string
@@ -135,8 +134,8 @@ func TestGuardKeepsPreparedTransactionsOfAnyFormat(t *testing.T) {
 func TestGuardIsNotNeededWithoutConfusableXIDs(t *testing.T) {
 	t.Parallel()
 	r := newRig(t)
-	r.Query(t, "INSERT INTO app.t VALUES (0);"+prepare(binlog.XID{Format: 1, Global: "a"}, 1)+
-		prepare(binlog.XID{Format: 131077, Global: strings.Repeat("b", 29), Branch: "1"}, 2))
+	xids := []binlog.XID{{Format: 1, Global: "a"}, {Format: 131077, Global: strings.Repeat("b", 29), Branch: "1"}}
+	r.Query(t, "INSERT INTO app.t VALUES (0);"+prepare(xids[0], 1)+prepare(xids[1], 2))
 	r.Kill(t)
 	if r.arm() != nil {
 		t.Error("the start is guarded")
@@ -146,7 +145,24 @@ func TestGuardIsNotNeededWithoutConfusableXIDs(t *testing.T) {
 	short := binlog.XID{Format: 300000, Global: "c"}
 	r.Query(t, prepare(short, 3)+"FLUSH BINARY LOGS")
 	r.Kill(t)
-	if outcomes := r.arm(); outcomes[short] != binlog.Prepared {
-		t.Errorf("with a confusable XID, the outcomes are %v", outcomes)
+	if r.arm() == nil {
+		t.Error("with a confusable XID, the start is not guarded")
 	}
+	r.start(append(xids, short))
+}
+
+func TestRowThatLooksLikeRedoIsNoLostTransaction(t *testing.T) {
+	t.Parallel()
+	r := newRig(t)
+	// Records for page 100 of an undo tablespace: the format 9, both lengths, the parts, and the state.
+	const page = "f8ee64"
+	row := "04" + page + "010009" + "04" + page + "010401" + "04" + page + "010800" +
+		"1e" + page + "010c0080" + "61" + strings.Repeat("00", 2*longestPart-1) + "02" + page + "003807"
+	r.Query(t, "SET GLOBAL innodb_max_dirty_pages_pct_lwm = 0, GLOBAL innodb_idle_flush_pct = 0, GLOBAL innodb_adaptive_flushing = OFF;"+
+		"CREATE TABLE app.files (v BLOB); INSERT INTO app.files VALUES (x'"+row+"')")
+	r.Kill(t)
+	if outcomes := r.arm(); outcomes == nil || len(outcomes) > 0 {
+		t.Errorf("got %#v, want a guarded start that expects no transaction", outcomes)
+	}
+	r.start(nil)
 }

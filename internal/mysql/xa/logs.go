@@ -19,6 +19,8 @@ type transaction struct {
 	outcome binlog.Outcome
 	// doubtful is true if InnoDB probably lacks it. Listing too many for mysqld is harmless, unlike listing too few.
 	doubtful bool
+	// patternOnly is true if only the redo log names it, where the data of a row can look the same.
+	patternOnly bool
 }
 
 // undoLogs follows the undo logs of prepared transactions, from the tablespaces through the redo log.

@@ -121,7 +121,7 @@ func unchecked(block []byte) bool {
 }
 
 // search looks for records by their pattern, because their boundaries are known only to a parser for all types. A
-// record has its type, the tablespace, the page, an offset and a value. Other data is most unlikely to match all that.
+// record has its type, the tablespace, the page, an offset and a value. A row can match too: see patternOnly.
 func (s *redoScan) search() {
 	const leastUndoSpace = 0xf0 // undo tablespaces have the highest IDs
 	end := len(s.records) - margin
@@ -143,7 +143,7 @@ func (s *redoScan) apply(kind byte, before, record []byte) {
 		s.logs.setState(at, uint32(value[0]))
 	case kind == recordString && binary.BigEndian.Uint16(value) == 2*longestPart:
 		if xid, is := xidAfter(before, encoded, offset, value[2:]); is {
-			s.logs.prepared[at] = transaction{xid: xid}
+			s.logs.prepared[at] = transaction{xid: xid, patternOnly: true}
 		}
 	}
 }
