@@ -33,6 +33,17 @@ func must(t *testing.T, err error) {
 	}
 }
 
+func equalDatadirs(t *testing.T) (sourceDir, targetDir string) {
+	t.Helper()
+	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
+	must(t, err)
+	t.Cleanup(func() { _ = os.RemoveAll(dir) })
+	sourceDir, targetDir = filepath.Join(dir, "source"), filepath.Join(dir, "target")
+	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
+	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	return sourceDir, targetDir
+}
+
 func start(t *testing.T, datadir string, flags ...string) (*mysqld.Server, *sql.DB) {
 	t.Helper()
 	socket := datadir + ".sock"
@@ -138,12 +149,7 @@ func run(t *testing.T, r Replay, wanted gtid.Set, files ...[]byte) error {
 
 func TestReplayReproducesSource(t *testing.T) {
 	const state = `CHECKSUM TABLE d.t, d.counters, d.plain, d.copy; SELECT @@gtid_executed`
-	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
-	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
-	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	sourceDir, targetDir := equalDatadirs(t)
 
 	began := time.Now()
 	source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
@@ -221,12 +227,7 @@ func checkDamage(t *testing.T, r Replay, file []byte, wanted gtid.Set) {
 
 // A server numbers its XIDs from the start after each restart, and so does each new primary.
 func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
-	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
-	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
-	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	sourceDir, targetDir := equalDatadirs(t)
 	var wanted gtid.Set
 	for range 2 {
 		source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
@@ -244,19 +245,14 @@ func TestReplayAppliesTransactionsWithRepeatedXIDs(t *testing.T) {
 }
 
 func TestReplayReportsADuplicateKeyWithoutItsValue(t *testing.T) {
-	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
-	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
-	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	sourceDir, targetDir := equalDatadirs(t)
 	source, _ := start(t, sourceDir)
 	wanted := gtid.MustParse(source.Query(t, `CREATE DATABASE d; USE d; CREATE TABLE t (card CHAR(9) PRIMARY KEY); INSERT t VALUES ('hunter2');
 		SET sql_log_bin = 0; DELETE FROM t; SET sql_log_bin = 1; INSERT t VALUES ('hunter2'); SELECT @@gtid_executed`))
 	source.Stop(t)
 
 	_, r := startTarget(t, targetDir)
-	err = run(t, r, wanted, readBinlogs(t, sourceDir)...)
+	err := run(t, r, wanted, readBinlogs(t, sourceDir)...)
 	uuid, _, _ := strings.Cut(wanted.String(), ":")
 	if want := "error 1062 in transaction " + uuid + ":4 on table d.t: Duplicate entry [redacted];"; err == nil || !strings.Contains(err.Error(), want) {
 		t.Errorf("got %v, want %q", err, want)
@@ -264,12 +260,7 @@ func TestReplayReportsADuplicateKeyWithoutItsValue(t *testing.T) {
 }
 
 func TestReplayAppliesAFinalTransactionWithoutACommitEvent(t *testing.T) {
-	dir, err := os.MkdirTemp("", "kmy") //nolint:usetesting // the path of a socket has at most 107 characters
-	must(t, err)
-	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	sourceDir, targetDir := filepath.Join(dir, "source"), filepath.Join(dir, "target")
-	mysqld.Initialize(t, "--no-defaults", "--initialize-insecure", "--datadir="+sourceDir, "--skip-log-bin")
-	must(t, os.CopyFS(targetDir, os.DirFS(sourceDir)))
+	sourceDir, targetDir := equalDatadirs(t)
 	source, _ := start(t, sourceDir, "--sync-binlog=0", "--innodb-flush-log-at-trx-commit=0")
 	var ends []gtid.Set
 	for _, statements := range []string{
