@@ -310,6 +310,7 @@ func (m *Manager) converge(ctx context.Context, rec marker.Record) {
 		DB: m.server.DB, StopReceiver: m.server.StopReceiver, AllInBinlog: allInBinlog, CommitNoOp: func() { m.commitNoOp(ctx, &m.evictionNoOps, 1) }, Asker: m.peers, ClusterUID: rec.ClusterUID,
 		Incarnation: rec.Incarnation, Memory: m.memory, LoginTimeout: m.cfg.Timeouts.Login, Compared: m.comparison(rec), Log: m.log,
 		CannotApply: m.launcher.CannotApply(m.status.Executed), NoRoom: m.hub.Reports().NoRoomToApply, Routers: m.cfg.Routers,
+		MostWorkers: m.cfg.Room.Workers(),
 	}
 	var err error
 	switch rec.Order.Role { //nolint:exhaustive // a fenced instance does not run mysqld

@@ -4,6 +4,7 @@ package mysql
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"regexp"
 	"strings"
@@ -86,6 +87,26 @@ func (s *Server) ReceiverThread(ctx context.Context) (thread int, connecting boo
 	err = s.db.QueryRowContext(ctx, `SELECT COALESCE(MAX(THREAD_OS_ID), 0), COALESCE(MAX(PROCESSLIST_STATE LIKE '%connect%'), 0)
 		FROM performance_schema.threads WHERE NAME = 'thread/sql/replica_io'`).Scan(&thread, &connecting)
 	return thread, connecting, classify("find the receiver's thread", err)
+}
+
+// WithWorkers calls start, which starts an applier, with at most that many workers. It reports whether they are fewer
+// than the server's setting.
+func (s *Server) WithWorkers(ctx context.Context, most int64, start func(context.Context) error) (fewer bool, _ error) {
+	const set = `SET GLOBAL replica_parallel_workers = ?`
+	read, cancel := context.WithTimeout(ctx, CallTimeout)
+	defer cancel()
+	var setting int64
+	if err := s.db.QueryRowContext(read, `SELECT @@GLOBAL.replica_parallel_workers`).Scan(&setting); err != nil {
+		return false, classify("read the number of workers", err)
+	}
+	if setting <= most {
+		return false, start(ctx)
+	}
+	err := s.exec(ctx, "reduce the workers", set, most)
+	if err == nil {
+		err = start(ctx)
+	}
+	return true, errors.Join(err, s.exec(context.WithoutCancel(ctx), "restore the number of workers", set, setting))
 }
 
 // StartApplier starts the applier.

@@ -138,6 +138,24 @@ func TestStatusWorksWithMinimalInstrumentation(t *testing.T) {
 	}
 }
 
+func TestApplierStartsWithFewerWorkersAndKeepsTheSetting(t *testing.T) {
+	server := mysqld.StartBare(t, "--server-id=1", "--replica-parallel-workers=6")
+	s, err := Open(Config{Socket: server.Socket, User: "root", Prefix: "keelson"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = s.Close() }()
+	server.Query(t, "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1'") // the receiver is not started
+	for most, want := range map[int64]string{2: "2\t6", 9: "6\t6"} {
+		fewer, err := s.WithWorkers(t.Context(), most, s.StartApplier)
+		got := server.Query(t, `SELECT COUNT(*), @@replica_parallel_workers
+			FROM performance_schema.replication_applier_status_by_worker; STOP REPLICA`)
+		if err != nil || got != want || fewer != (most < 6) {
+			t.Errorf("with at most %d, the workers and the setting are %q: %t, %v", most, got, fewer, err)
+		}
+	}
+}
+
 // mysqld is killed only for a statement that is seen, so the manager's own must be seen too. The pool may run it in the
 // session that last changed accounts without binary logging.
 func TestOwnWaitingAccountStatementIsSeen(t *testing.T) {

@@ -148,6 +148,10 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	k := w.snapshotter()
 	w.survivesStep("a snapshot", func() { k.take("snapshot", "db-1", func() {}) })
 	k.expectBackup("db-1", plan.Logical)
+	w.commits("applying beside what the backup has loaded", "INSERT INTO t1 (id) VALUES (1)")
+	if used := w.instances["db-1"].setup.Paths.Cgroup.MemoryInUse() >> 20; used > 1024/32*31 {
+		t.Errorf("the replica uses %d MiB", used)
+	}
 	k.expectBackup("db-1", plan.Incremental)
 	refused := k.tryBackup("db-1", plan.Physical)
 	if w.proposedLimit(refused.Error); !refused.Permanent {

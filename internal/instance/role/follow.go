@@ -151,7 +151,7 @@ func (p *pass) createFeed(feed mysql.Source) error {
 	}
 	p.Memory.feed = feed
 	p.Log.Info("Starting the feed's channel")
-	return p.do(p.DB.StartFeed)
+	return p.do(p.withinMemory(p.DB.StartFeed))
 }
 
 // endFeed removes the feed before a primary is drained or opens for writes. Its waiting commits finish first.

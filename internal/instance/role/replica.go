@@ -164,6 +164,20 @@ func (p *pass) applierHealth(want Replica) error {
 	return p.stalled
 }
 
+// withinMemory makes start, which starts an applier, use only the workers that fit. Each allocates its queue at once.
+func (e *Engine) withinMemory(start func(context.Context) error) func(context.Context) error {
+	if e.MostWorkers == 0 {
+		return start
+	}
+	return func(ctx context.Context) error {
+		fewer, err := e.DB.WithWorkers(ctx, e.MostWorkers, start)
+		if fewer && err == nil {
+			e.Log.Info("Started the applier with fewer workers, because the tables are many; raise the memory limit", "workers", e.MostWorkers)
+		}
+		return err
+	}
+}
+
 // keepApplying restarts a stopped applier, with backoff after errors. Some errors are transient, such as a lock timeout
 // or a full disk.
 func (p *pass) keepApplying(whyNot string) error {
@@ -178,12 +192,12 @@ func (p *pass) keepApplying(whyNot string) error {
 		return waitf("the applier stopped: %s", whyNot)
 	case c.ApplierError == "":
 		p.Memory.applierStarted = now
-		err := p.do(p.DB.StartApplier)
+		err := p.do(p.withinMemory(p.DB.StartApplier))
 		// Read this after the start: a transaction that arrived just before may be the one that fails.
 		p.Memory.backlog = p.st.Channel.Received
 		return err
 	case a.failed(now, c.ApplierError):
-		if err := p.do(p.DB.StartApplier); err != nil {
+		if err := p.do(p.withinMemory(p.DB.StartApplier)); err != nil {
 			return err
 		}
 	}
@@ -361,7 +375,7 @@ func (p *pass) repoint(want Replica) error {
 			return nil
 		}
 		// Start the applier now, while the new primary prepares. Afterward, clients wait for each step of the former primary.
-		return p.DB.StartApplier(ctx)
+		return p.withinMemory(p.DB.StartApplier)(ctx)
 	})
 }
 

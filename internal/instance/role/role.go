@@ -93,6 +93,8 @@ type Engine struct {
 	CannotApply string
 	// NoRoom is like CannotApply, but only for the feed and for a replica that has a source and does not acknowledge.
 	NoRoom string
+	// MostWorkers is the number of applier workers that fit into memory, or 0 if it is not limited.
+	MostWorkers int64
 	// Routers are the router pods, whose sessions are drained before the primary closes gracefully.
 	Routers *drain.Routers
 }

@@ -143,6 +143,11 @@ type crowding struct {
 // isTight reports whether the pool should yield. It does so early, because a resize takes seconds.
 func isTight(used, limit int64) bool { return used > limit-3*mycnf.Margin(limit) }
 
+// workersBeside returns the number of applier workers that leave the margin free. The first may use it.
+func workersBeside(used, limit int64) int64 {
+	return max((limit-mycnf.Margin(limit)-used)/mycnf.WorkerMemory, 1)
+}
+
 // after returns the state after a reading.
 func (c crowding) after(m memory, now time.Time) crowding {
 	c.dictionary = m.dictionary

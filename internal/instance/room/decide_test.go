@@ -120,6 +120,14 @@ func TestPoolYieldsToTheDictionaryAndNotToClients(t *testing.T) {
 	}
 }
 
+func TestApplierGetsTheWorkersThatLeaveTheMargin(t *testing.T) {
+	for used, want := range map[int64]int64{830: 14, 920: 4, 1000: 1} {
+		if got := workersBeside(used*miB, giB); got != want {
+			t.Errorf("at %d MiB: %d workers, want %d", used, got, want)
+		}
+	}
+}
+
 func TestWorkIsAbortedOnlyIfItMayCauseALastingShortage(t *testing.T) {
 	for name, c := range map[string]struct {
 		start   int64

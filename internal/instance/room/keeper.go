@@ -48,6 +48,20 @@ func (k *Keeper) PoolSize(normal int64) int64 {
 	return size
 }
 
+// Workers returns how many applier workers fit beside what mysqld keeps until it restarts, or 0 if that is little.
+func (k *Keeper) Workers() int64 {
+	if k == nil {
+		return 0
+	}
+	k.mu.Lock()
+	crowded := k.crowding.fits > 0
+	k.mu.Unlock()
+	if !crowded {
+		return 0
+	}
+	return workersBeside(k.cgroup.MemoryInUse(), k.cgroup.MemoryLimit())
+}
+
 // Changed signals its only receiver that PoolSize may have a new result.
 func (k *Keeper) Changed() <-chan struct{} { return k.changed }
 

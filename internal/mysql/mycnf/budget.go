@@ -14,8 +14,9 @@ const (
 	digestMemory                      = 5 * kiB
 	historyMemory                     = 3 * kiB
 	openTableMemory                   = 20 * kiB
-	// applierMemory and workerMemory are allocated when the applier starts.
-	applierMemory, workerMemory = 22 * miB, 9 * miB
+	applierMemory                     = 22 * miB
+	// WorkerMemory is allocated for each worker when the applier starts.
+	WorkerMemory = 9 * miB
 	// rowPercent is a replica's peak for consecutive row events, relative to the size of one.
 	rowPercent = 850
 	// poolPercent includes the buffer pool's page descriptors and hash tables.
@@ -61,7 +62,7 @@ func (in Input) budget() Budget {
 	b.Workers = clamp(min((b.limit-256*miB)/(64*miB), b.limit/(128*miB)+leastWorkers), leastWorkers, 32)
 	if b.Pool = in.number(keyPool, 0); b.Pool > 0 {
 		// The user has sized the pool for the server's default number of workers, so only spare memory pays for more.
-		b.Workers = clamp(b.Workers+(b.work()-b.applier())/workerMemory, leastWorkers, b.Workers)
+		b.Workers = clamp(b.Workers+(b.work()-b.applier())/WorkerMemory, leastWorkers, b.Workers)
 	}
 	b.Workers = in.allocated(keyWorkers, in.number("slave_parallel_workers", b.Workers))
 
@@ -137,7 +138,7 @@ func (b Budget) fixed() int64 {
 }
 
 func (b Budget) applier() int64 {
-	return applierMemory + b.Workers*workerMemory + b.queue + b.RowChange/100*rowPercent
+	return applierMemory + b.Workers*WorkerMemory + b.queue + b.RowChange/100*rowPercent
 }
 
 // work returns the memory that a full buffer pool leaves for statements and the applier.
