@@ -27,7 +27,7 @@ func (m *Manager) Ask(ctx context.Context, request *wire.AskRequest) (*wire.AskR
 		return reply, nil
 	}
 	reply.Marker = rec.Wire(m.cfg.BootID)
-	if !rec.Initialized {
+	if !rec.Initialized || request.GetMarkerOnly() {
 		return reply, nil
 	}
 	m.inbox.mu.Lock()

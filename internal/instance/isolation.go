@@ -7,7 +7,10 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/partition"
+	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/poll"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -18,8 +21,11 @@ type isolation struct {
 	// since is when the partition was first seen, or zero if there is none.
 	since time.Time
 	// closed explains why the primary stays closed until its role is confirmed. It is empty while it is not closed.
-	closed string
+	closed    string
+	partition partitionWatch
 }
+
+func (i *isolation) reset() { *i = isolation{partition: i.partition} }
 
 // peerView is what a primary learns from its peers while no operator is connected.
 type peerView struct {
@@ -28,13 +34,38 @@ type peerView struct {
 	otherPrimaryWitness string
 }
 
-// watchIsolation closes a partitioned primary. A primary that is its only member cannot miss another one, but it still
-// asks the other instances: its node may have been frozen while an administrator forced a promotion, which would
-// otherwise cause a split brain.
+// partitionWatch connects package partition to the manager.
+type partitionWatch struct {
+	watch     partition.Watch
+	peers     *peers.Client
+	wantsPing bool
+}
+
+// check returns why an open primary must close, or "". Until an operator has sent wire.Failover, none may answer
+// a request for a ping.
+func (p *partitionWatch) check(ctx context.Context, m *Manager, rec marker.Record) string {
+	client, failover := p.peers, m.hub.Failover()
+	if failover == nil || !m.memory.Opened() || rec.Order.Drain || m.isolation.closed != "" {
+		*p = partitionWatch{peers: client}
+		return ""
+	}
+	in := partition.Input{Self: m.cfg.Instance, Record: rec, Failover: failover, Pings: m.hub.Pings()}
+	verdict := p.watch.Check(&m.tasks, in, func(instance string) *wire.Marker { return client.Marker(ctx, instance) })
+	p.wantsPing = verdict.WantsPing
+	return verdict.Close
+}
+
+// watchIsolation closes a partitioned primary when a successor can open, or after a longer time in any case. A primary
+// that is its only member cannot miss another one, but it still asks the other instances: its node may have been frozen
+// while an administrator forced a promotion, which would otherwise cause a split brain.
 func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 	i := &m.isolation
+	if why := i.partition.check(ctx, m, rec); why != "" {
+		i.reset() // replies from before the partition would reopen it
+		m.closeIsolated(why)
+	}
 	if m.operatorConnected() {
-		*i = isolation{}
+		i.reset()
 		return
 	}
 	found := i.peers.Poll(&m.tasks, func() peerView {
@@ -50,7 +81,7 @@ func (m *Manager) watchIsolation(ctx context.Context, rec marker.Record) {
 	case i.closed != "":
 		if found.members.unconfirmed(rec) == "" {
 			m.log.Info("Reopening to clients: every member confirmed the primary role")
-			*i = isolation{}
+			i.reset()
 		}
 	case missing == "":
 		i.since = time.Time{}

@@ -200,6 +200,7 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 		cfg.Log.Error(err, "Cannot use the hosts file; mysqld will resolve the other instances through DNS")
 	}
 	m.peers = &peers.Client{Self: cfg.Instance, Address: cfg.PeerAddress, TLS: m.certs.ClientTLS, Hosts: m.hosts}
+	m.isolation.partition.peers = m.peers.Observer()
 	m.heartbeat()
 	if _, err := m.certs.Load(); err != nil {
 		return nil, err
@@ -302,7 +303,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer func() { _ = m.peers.Close() }() // no calls are in flight
+	defer func() { _ = errors.Join(m.peers.Close(), m.isolation.partition.peers.Close()) }() // no calls are in flight
 	defer m.tasks.Wait()
 	defer stopServices() // cancels the tasks before they are joined
 	m.log.Info("Starting instance manager", naming.LogInstance, m.cfg.Instance, "mysqld", m.launcher.Version.String(),

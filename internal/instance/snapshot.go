@@ -58,6 +58,7 @@ type view struct {
 	mustClone    bool
 	compared     role.Comparison // unset if its Source is empty
 	cannotRewind string
+	wantsPing    bool
 }
 
 // publish publishes the loop's current observation.
@@ -111,7 +112,7 @@ func (m *Manager) viewServer(v *view) {
 		v.waits = time.Since(m.commits.since)
 	}
 	v.receiverDown, v.closed, v.mustClone = m.receiverDown(), m.memory.Closed(), m.mustClone
-	v.follows = m.memory.Follows()
+	v.follows, v.wantsPing = m.memory.Follows(), m.isolation.partition.wantsPing && m.memory.Opened()
 	v.receiverIsNew = m.receiver.isNew(m.status, m.upSince, time.Now())
 	v.loadingPool = m.status.LoadingBufferPool && time.Since(m.upSince) < maxPoolLoad
 	v.up = min(time.Since(m.upSince), maxReportedUptime)
@@ -164,7 +165,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	s := &wire.Snapshot{
 		Instance: m.cfg.Instance, State: v.phase, Why: v.why, ManagerId: m.id, BootId: m.cfg.BootID,
 		ManagerVersion: m.cfg.Version, MysqlVersion: v.version, DownMilliseconds: v.down.Milliseconds(),
-		Volume: wireVolume(m.volume), Advancing: v.advancing,
+		Volume: wireVolume(m.volume), Advancing: v.advancing, WantsPing: v.wantsPing,
 	}
 	m.fillInbox(s)
 	s.ServerCertificate = &wire.ServerCertificate{}

@@ -194,7 +194,8 @@ func (m *Manager) launch(rec marker.Record) error {
 func (m *Manager) adoptServer(s *mysqld.Server) {
 	m.server, m.answering, m.served, m.memory, m.applied = s, false, false, &role.Memory{}, nil
 	m.offline, m.logs, m.status, m.mustClone = nil, logRotation{}, mysql.Status{}, false
-	m.measuresWaits, m.warmed, m.isolation, m.catchUpTarget = false, time.Time{}, isolation{}, nil
+	m.measuresWaits, m.warmed, m.catchUpTarget = false, time.Time{}, nil
+	m.isolation.reset()
 	m.setStarted(true)
 	m.volume.Resume()
 }

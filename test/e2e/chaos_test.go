@@ -154,9 +154,9 @@ func isolated(t *testing.T, c *mysqlv1.MySQLCluster, how ...string) (heal func()
 	}
 }
 
-// closesWithin is the deadline for a partitioned primary to close. It waits 15 s after detecting the partition, and
-// detection takes longer if only one direction is blocked.
-const closesWithin = 30 * time.Second
+// closesWithin is the deadline for a partitioned primary to close. It needs 4 s, and the rest is for starting the
+// partition on a busy machine.
+const closesWithin = 12 * time.Second
 
 // selfClosedAt returns when, according to its log, a primary closed without having learned of a new primary.
 func selfClosedAt(log []byte) (at time.Time, closed bool) {

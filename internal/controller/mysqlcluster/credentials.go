@@ -87,10 +87,11 @@ func (r *Reconciler) track(s *scope, instance string, pod *corev1.Pod) error {
 	}
 	want := pki.Identity{Namespace: s.cluster.Namespace, Cluster: s.cluster.Name, Role: naming.IdentityInstance, Instance: instance}
 	r.Instances.Track(s.state().Key(instance), Target{
-		PodUID:  pod.UID,
-		Address: net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(naming.PortManager)),
-		TLS:     pki.ClientTLS(source, pki.AcceptOnly(want), r.Clock.Now),
-		Version: version,
+		PodUID:   pod.UID,
+		Address:  net.JoinHostPort(pod.Status.PodIP, strconv.Itoa(naming.PortManager)),
+		TLS:      pki.ClientTLS(source, pki.AcceptOnly(want), r.Clock.Now),
+		Version:  version,
+		Failover: failoverOf(s.cluster),
 	})
 	return nil
 }

@@ -11,6 +11,9 @@ import (
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -38,6 +41,13 @@ type Target struct {
 	TLS     *tls.Config
 	// Version identifies the TLS configuration.
 	Version string
+	// Failover tells the instance when it must close as a partitioned primary.
+	Failover client.Failover
+}
+
+// failoverOf returns the planner's timeout for an unreachable primary, and the number of instances.
+func failoverOf(cluster *mysqlv1.MySQLCluster) client.Failover {
+	return client.Failover{Timeout: max(planner.FailureThreshold, duration(cluster.Spec.Failover.Delay)), Instances: resources.Replicas(cluster)}
 }
 
 // Observation is the latest state that an instance reported.
@@ -72,7 +82,7 @@ func (p *Pool) Track(key client.Key, target Target) {
 		p.pool.Forget(key)
 		p.pods[key] = tracked{uid: target.PodUID, since: p.clock.Now()}
 	}
-	p.pool.Ensure(key, client.Endpoint{Address: target.Address, TLS: target.TLS, Version: target.Version})
+	p.pool.Ensure(key, client.Endpoint{Address: target.Address, TLS: target.TLS, Version: target.Version, Failover: target.Failover})
 }
 
 // Observe implements Instances.

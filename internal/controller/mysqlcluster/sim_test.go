@@ -69,6 +69,9 @@ func (s *simInstances) Track(key client.Key, target Target) {
 	if target.TLS == nil || target.Address == "" || target.Version == "" {
 		panic("tracked without a way to trust the instance")
 	}
+	if target.Failover.Timeout < planner.FailureThreshold {
+		panic("tracked without the timeout after which a partitioned primary closes")
+	}
 	s.tracked[key.Instance] = target.PodUID
 }
 

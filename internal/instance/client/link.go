@@ -80,7 +80,8 @@ func (l *link) targets(e Endpoint) bool {
 	if l.next != nil {
 		return l.next.targets(e)
 	}
-	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.standby == e.standby
+	return l.endpoint.Address == e.Address && l.endpoint.Version == e.Version && l.endpoint.standby == e.standby &&
+		l.endpoint.Failover == e.Failover
 }
 
 // setNext sets the link that replaces this one, after a certificate or leadership change.
@@ -149,7 +150,8 @@ func (l *link) once() (connected bool, err error) {
 	defer cancel(nil)
 	watchdog := time.AfterFunc(idleTimeout, func() { cancel(errSilent) })
 	defer watchdog.Stop()
-	stream, err := wire.NewInstanceClient(conn).Watch(ctx, &wire.WatchRequest{Standby: l.endpoint.standby})
+	var pings pinger
+	stream, err := wire.NewInstanceClient(conn).Watch(ctx, &wire.WatchRequest{Standby: l.endpoint.standby, Failover: l.endpoint.Failover.wire()})
 	for err == nil {
 		var s *wire.Snapshot
 		if s, err = stream.Recv(); err == nil {
@@ -157,6 +159,9 @@ func (l *link) once() (connected bool, err error) {
 			dialed()
 			watchdog.Reset(idleTimeout)
 			l.received(s)
+			if s.GetWantsPing() && !l.endpoint.standby {
+				pings.send(ctx, conn)
+			}
 		}
 	}
 	if cause := context.Cause(ctx); errors.Is(cause, errSilent) {

@@ -44,6 +44,8 @@ type Endpoint struct {
 	// Version identifies TLS, because a tls.Config cannot be compared. A change of Address or Version opens a new
 	// connection.
 	Version string
+	// Failover is passed on to the instance, unless it is zero. A change opens a new connection.
+	Failover Failover
 	// standby tells the instance that this operator is not the leader. A primary that is connected only to a standby must
 	// treat itself as partitioned.
 	standby bool

@@ -54,6 +54,8 @@ type world struct {
 	feed string
 	// siteGroup is set if the cluster is a site.
 	siteGroup string
+	// failover is sent to the instances by the streams that are opened after it is set.
+	failover client.Failover
 }
 
 // node is one instance. Its directories outlive its process, as a PVC outlives its pod.
@@ -220,6 +222,7 @@ func (n *node) start() {
 func (n *node) watch() {
 	n.w.pool.Ensure(n.key(), client.Endpoint{
 		Address: local(n.setup.Ports.Manager), TLS: n.w.operatorTLS(n.name), Version: strconv.Itoa(n.cmd.Process.Pid),
+		Failover: n.w.failover,
 	})
 }
 

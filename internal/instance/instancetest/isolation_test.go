@@ -4,10 +4,14 @@ package instancetest
 
 import (
 	"net/http"
+	"syscall"
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/client"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
 )
 
 // isolationLimit is the isolation timeout in these tests.
@@ -77,5 +81,60 @@ func TestIsolatedPrimaryCloses(t *testing.T) {
 	member.start()
 	w.awaitReady(http.StatusOK)
 	w.connect("db-0").exec("INSERT INTO ledger VALUES (1000003)")
+	w.equal()
+}
+
+// The operator's stream stays open in a partition, and nothing refuses a connection. The primary must still close,
+// but not while either the operator or its member answers.
+func TestPartitionedPrimaryClosesWhenASuccessorCanOpen(t *testing.T) {
+	w := newWorld(t, 2)
+	w.failover = client.Failover{Timeout: 5 * time.Second, Instances: 2}
+	primary, member := w.instances["db-0"], w.instances["db-1"]
+	primary.setup.Timeouts.Isolation = time.Hour
+	w.build(2)
+	w.connect("db-0").exec("CREATE TABLE ledger (id BIGINT PRIMARY KEY)")
+	reader, err := w.connect("db-0").db.Conn(t.Context())
+	w.must(err)
+	defer func() { _ = reader.Close() }()
+	staysOpen := func() {
+		t.Helper()
+		begun := time.Now()
+		w.eventually("the timeout has passed", func() bool {
+			w.must(reader.PingContext(t.Context()))
+			return time.Since(begun) > w.failover.Timeout+3*time.Second
+		})
+	}
+	signalMember := func(signal syscall.Signal) {
+		w.must(member.cmd.Process.Signal(signal))
+		w.must(syscall.Kill(member.mysqldPID(), signal))
+	}
+
+	signalMember(syscall.SIGSTOP)
+	w.await("db-0", "it wants a ping", (*wire.Snapshot).GetWantsPing)
+	staysOpen()
+	signalMember(syscall.SIGCONT)
+	w.await("db-0", "it wants no ping", func(s *wire.Snapshot) bool { return !s.GetWantsPing() })
+
+	w.pool.Forget(primary.key())
+	silent, err := w.dial("db-0", pki.Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityOperator}).
+		Watch(t.Context(), &wire.WatchRequest{Failover: &wire.Failover{TimeoutMilliseconds: w.failover.Timeout.Milliseconds(), Instances: 2}})
+	w.must(err)
+	_, err = silent.Recv()
+	w.must(err)
+	staysOpen()
+
+	member.pause()
+	result := w.waiting("INSERT INTO ledger VALUES (1)")
+	signalMember(syscall.SIGSTOP)
+	cut := time.Now()
+	w.eventually("the reader is disconnected", func() bool { return reader.PingContext(t.Context()) != nil })
+	t.Logf("closed after %s, with a failover timeout of %s", time.Since(cut), w.failover.Timeout)
+	if err := <-result; err == nil {
+		t.Error("a commit returned success without an acknowledgement")
+	}
+	w.awaitReady(http.StatusServiceUnavailable)
+	signalMember(syscall.SIGCONT)
+	w.awaitReady(http.StatusOK)
+	w.connect("db-0").exec("INSERT INTO ledger VALUES (2)")
 	w.equal()
 }

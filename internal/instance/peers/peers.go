@@ -139,13 +139,23 @@ func (c *Client) forget(instance string, why error) {
 
 // AskRaw calls Ask on a peer and returns the unparsed reply.
 func (c *Client) AskRaw(ctx context.Context, instance string) (*wire.AskReply, error) {
+	return c.ask(ctx, instance, &wire.AskRequest{Instance: c.Self})
+}
+
+// Marker returns the marker of a peer, or nil if it has none or does not respond.
+func (c *Client) Marker(ctx context.Context, instance string) *wire.Marker {
+	reply, _ := c.ask(ctx, instance, &wire.AskRequest{Instance: c.Self, MarkerOnly: true}) // nil on an error
+	return reply.GetMarker()
+}
+
+func (c *Client) ask(ctx context.Context, instance string, request *wire.AskRequest) (*wire.AskReply, error) {
 	conn, err := c.Conn(instance)
 	if err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
-	reply, err := wire.NewInstanceClient(conn).Ask(ctx, &wire.AskRequest{Instance: c.Self})
+	reply, err := wire.NewInstanceClient(conn).Ask(ctx, request)
 	if err != nil {
 		c.forget(instance, err)
 		return nil, fmt.Errorf("ask %s: %w", instance, err)

@@ -64,6 +64,7 @@ type service struct {
 func (s *service) Watch(request *wire.WatchRequest, stream wire.Instance_WatchServer) error {
 	if !request.GetStandby() {
 		defer s.hub.Join()()
+		s.hub.failover.Store(request.GetFailover())
 	}
 	tick := time.NewTicker(heartbeat)
 	defer tick.Stop()
@@ -80,6 +81,12 @@ func (s *service) Watch(request *wire.WatchRequest, stream wire.Instance_WatchSe
 		case <-tick.C:
 		}
 	}
+}
+
+// Ping implements wire.InstanceServer.
+func (s *service) Ping(context.Context, *wire.PingRequest) (*wire.PingReply, error) {
+	s.hub.pings.Add(1)
+	return &wire.PingReply{}, nil
 }
 
 // Initialize implements wire.InstanceServer.

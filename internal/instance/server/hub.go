@@ -4,6 +4,7 @@ package server
 
 import (
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"google.golang.org/protobuf/proto"
@@ -21,6 +22,9 @@ type Hub struct {
 	left time.Time
 	// reports are added to every snapshot.
 	reports Reports
+
+	failover atomic.Pointer[wire.Failover]
+	pings    atomic.Uint64
 }
 
 // Reports are the parts of a snapshot that components provide. A message must not be modified once it is set.
@@ -111,6 +115,12 @@ func (h *Hub) Watched() bool {
 	defer h.mu.Unlock()
 	return h.readers > 0
 }
+
+// Failover returns what the last leading operator sent when it connected, or nil.
+func (h *Hub) Failover() *wire.Failover { return h.failover.Load() }
+
+// Pings returns how often an operator has called Ping.
+func (h *Hub) Pings() uint64 { return h.pings.Load() }
 
 // Unwatched returns how long no operator has been connected, or 0 while one is.
 func (h *Hub) Unwatched() time.Duration {

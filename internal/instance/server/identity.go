@@ -22,6 +22,7 @@ func callers() map[string][]string {
 	operator := []string{naming.IdentityOperator}
 	return map[string][]string{
 		wire.Instance_Watch_FullMethodName:       operator,
+		wire.Instance_Ping_FullMethodName:        operator,
 		wire.Instance_Initialize_FullMethodName:  operator,
 		wire.Instance_Clone_FullMethodName:       operator,
 		wire.Instance_SetRole_FullMethodName:     operator,

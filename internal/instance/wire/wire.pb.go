@@ -263,7 +263,9 @@ type WatchRequest struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	// standby marks an operator that is not the leader and sends no orders. It does not count as a connected operator, so
 	// a primary that is partitioned together with it still closes.
-	Standby       bool `protobuf:"varint,1,opt,name=standby,proto3" json:"standby,omitempty"`
+	Standby bool `protobuf:"varint,1,opt,name=standby,proto3" json:"standby,omitempty"`
+	// failover also promises that the leader answers Snapshot.wants_ping. Releases before 0.6.0 do not send it.
+	Failover      *Failover `protobuf:"bytes,2,opt,name=failover,proto3" json:"failover,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -305,6 +307,138 @@ func (x *WatchRequest) GetStandby() bool {
 	return false
 }
 
+func (x *WatchRequest) GetFailover() *Failover {
+	if x != nil {
+		return x.Failover
+	}
+	return nil
+}
+
+// Failover tells a primary how soon it can be replaced without its knowledge.
+type Failover struct {
+	state               protoimpl.MessageState `protogen:"open.v1"`
+	TimeoutMilliseconds int64                  `protobuf:"varint,1,opt,name=timeout_milliseconds,json=timeoutMilliseconds,proto3" json:"timeout_milliseconds,omitempty"` // how long it must be unreachable
+	Instances           int32                  `protobuf:"varint,2,opt,name=instances,proto3" json:"instances,omitempty"`                                                // of the cluster, without read replicas
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *Failover) Reset() {
+	*x = Failover{}
+	mi := &file_wire_proto_msgTypes[1]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Failover) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Failover) ProtoMessage() {}
+
+func (x *Failover) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[1]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Failover.ProtoReflect.Descriptor instead.
+func (*Failover) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{1}
+}
+
+func (x *Failover) GetTimeoutMilliseconds() int64 {
+	if x != nil {
+		return x.TimeoutMilliseconds
+	}
+	return 0
+}
+
+func (x *Failover) GetInstances() int32 {
+	if x != nil {
+		return x.Instances
+	}
+	return 0
+}
+
+type PingRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PingRequest) Reset() {
+	*x = PingRequest{}
+	mi := &file_wire_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PingRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PingRequest) ProtoMessage() {}
+
+func (x *PingRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PingRequest.ProtoReflect.Descriptor instead.
+func (*PingRequest) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{2}
+}
+
+type PingReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *PingReply) Reset() {
+	*x = PingReply{}
+	mi := &file_wire_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *PingReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*PingReply) ProtoMessage() {}
+
+func (x *PingReply) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use PingReply.ProtoReflect.Descriptor instead.
+func (*PingReply) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{3}
+}
+
 // Order is the header of every command. An instance stores (epoch, revision, primary) with fsync before it acts
 // (invariant I4). It rejects a lower (epoch, revision) than the stored one, the same epoch with a different non-empty
 // primary, and a different cluster_uid.
@@ -326,7 +460,7 @@ type Order struct {
 
 func (x *Order) Reset() {
 	*x = Order{}
-	mi := &file_wire_proto_msgTypes[1]
+	mi := &file_wire_proto_msgTypes[4]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -338,7 +472,7 @@ func (x *Order) String() string {
 func (*Order) ProtoMessage() {}
 
 func (x *Order) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[1]
+	mi := &file_wire_proto_msgTypes[4]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -351,7 +485,7 @@ func (x *Order) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Order.ProtoReflect.Descriptor instead.
 func (*Order) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{1}
+	return file_wire_proto_rawDescGZIP(), []int{4}
 }
 
 func (x *Order) GetClusterUid() string {
@@ -414,7 +548,7 @@ type OrderReply struct {
 
 func (x *OrderReply) Reset() {
 	*x = OrderReply{}
-	mi := &file_wire_proto_msgTypes[2]
+	mi := &file_wire_proto_msgTypes[5]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -426,7 +560,7 @@ func (x *OrderReply) String() string {
 func (*OrderReply) ProtoMessage() {}
 
 func (x *OrderReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[2]
+	mi := &file_wire_proto_msgTypes[5]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -439,7 +573,7 @@ func (x *OrderReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use OrderReply.ProtoReflect.Descriptor instead.
 func (*OrderReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{2}
+	return file_wire_proto_rawDescGZIP(), []int{5}
 }
 
 func (x *OrderReply) GetSnapshot() *Snapshot {
@@ -462,7 +596,7 @@ type Member struct {
 
 func (x *Member) Reset() {
 	*x = Member{}
-	mi := &file_wire_proto_msgTypes[3]
+	mi := &file_wire_proto_msgTypes[6]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -474,7 +608,7 @@ func (x *Member) String() string {
 func (*Member) ProtoMessage() {}
 
 func (x *Member) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[3]
+	mi := &file_wire_proto_msgTypes[6]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -487,7 +621,7 @@ func (x *Member) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Member.ProtoReflect.Descriptor instead.
 func (*Member) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{3}
+	return file_wire_proto_rawDescGZIP(), []int{6}
 }
 
 func (x *Member) GetName() string {
@@ -524,7 +658,7 @@ type InitializeOrder struct {
 
 func (x *InitializeOrder) Reset() {
 	*x = InitializeOrder{}
-	mi := &file_wire_proto_msgTypes[4]
+	mi := &file_wire_proto_msgTypes[7]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -536,7 +670,7 @@ func (x *InitializeOrder) String() string {
 func (*InitializeOrder) ProtoMessage() {}
 
 func (x *InitializeOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[4]
+	mi := &file_wire_proto_msgTypes[7]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -549,7 +683,7 @@ func (x *InitializeOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use InitializeOrder.ProtoReflect.Descriptor instead.
 func (*InitializeOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{4}
+	return file_wire_proto_rawDescGZIP(), []int{7}
 }
 
 func (x *InitializeOrder) GetOrder() *Order {
@@ -595,7 +729,7 @@ type RestoreSource struct {
 
 func (x *RestoreSource) Reset() {
 	*x = RestoreSource{}
-	mi := &file_wire_proto_msgTypes[5]
+	mi := &file_wire_proto_msgTypes[8]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -607,7 +741,7 @@ func (x *RestoreSource) String() string {
 func (*RestoreSource) ProtoMessage() {}
 
 func (x *RestoreSource) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[5]
+	mi := &file_wire_proto_msgTypes[8]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -620,7 +754,7 @@ func (x *RestoreSource) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RestoreSource.ProtoReflect.Descriptor instead.
 func (*RestoreSource) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{5}
+	return file_wire_proto_rawDescGZIP(), []int{8}
 }
 
 func (x *RestoreSource) GetHost() string {
@@ -675,7 +809,7 @@ type CloneOrder struct {
 
 func (x *CloneOrder) Reset() {
 	*x = CloneOrder{}
-	mi := &file_wire_proto_msgTypes[6]
+	mi := &file_wire_proto_msgTypes[9]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -687,7 +821,7 @@ func (x *CloneOrder) String() string {
 func (*CloneOrder) ProtoMessage() {}
 
 func (x *CloneOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[6]
+	mi := &file_wire_proto_msgTypes[9]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -700,7 +834,7 @@ func (x *CloneOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneOrder.ProtoReflect.Descriptor instead.
 func (*CloneOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{6}
+	return file_wire_proto_rawDescGZIP(), []int{9}
 }
 
 func (x *CloneOrder) GetOrder() *Order {
@@ -787,7 +921,7 @@ type RoleOrder struct {
 
 func (x *RoleOrder) Reset() {
 	*x = RoleOrder{}
-	mi := &file_wire_proto_msgTypes[7]
+	mi := &file_wire_proto_msgTypes[10]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -799,7 +933,7 @@ func (x *RoleOrder) String() string {
 func (*RoleOrder) ProtoMessage() {}
 
 func (x *RoleOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[7]
+	mi := &file_wire_proto_msgTypes[10]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -812,7 +946,7 @@ func (x *RoleOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RoleOrder.ProtoReflect.Descriptor instead.
 func (*RoleOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{7}
+	return file_wire_proto_rawDescGZIP(), []int{10}
 }
 
 func (x *RoleOrder) GetOrder() *Order {
@@ -938,7 +1072,7 @@ type RewindOrder struct {
 
 func (x *RewindOrder) Reset() {
 	*x = RewindOrder{}
-	mi := &file_wire_proto_msgTypes[8]
+	mi := &file_wire_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -950,7 +1084,7 @@ func (x *RewindOrder) String() string {
 func (*RewindOrder) ProtoMessage() {}
 
 func (x *RewindOrder) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[8]
+	mi := &file_wire_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -963,7 +1097,7 @@ func (x *RewindOrder) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use RewindOrder.ProtoReflect.Descriptor instead.
 func (*RewindOrder) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{8}
+	return file_wire_proto_rawDescGZIP(), []int{11}
 }
 
 func (x *RewindOrder) GetOrder() *Order {
@@ -1043,6 +1177,9 @@ type Snapshot struct {
 	// clone_lacks_memory is true if the last clone of this instance was refused because of its own or its donor's memory
 	// limit. It stays true during a retry until the donor accepts. Releases before 0.6.0 do not send it.
 	CloneLacksMemory bool `protobuf:"varint,56,opt,name=clone_lacks_memory,json=cloneLacksMemory,proto3" json:"clone_lacks_memory,omitempty"`
+	// wants_ping is true while an open primary misses so many members that they could replace it. It closes unless the
+	// operator keeps calling Ping. Releases before 0.6.0 do not send it.
+	WantsPing bool `protobuf:"varint,97,opt,name=wants_ping,json=wantsPing,proto3" json:"wants_ping,omitempty"`
 	// numbered is a GTID set with each server's last statement that gave AUTO_INCREMENT values to existing rows. A replay
 	// of such a statement may give them others. Releases before 0.6.0 do not send it.
 	Numbered      string `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
@@ -1052,7 +1189,7 @@ type Snapshot struct {
 
 func (x *Snapshot) Reset() {
 	*x = Snapshot{}
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1064,7 +1201,7 @@ func (x *Snapshot) String() string {
 func (*Snapshot) ProtoMessage() {}
 
 func (x *Snapshot) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[9]
+	mi := &file_wire_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1077,7 +1214,7 @@ func (x *Snapshot) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Snapshot.ProtoReflect.Descriptor instead.
 func (*Snapshot) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{9}
+	return file_wire_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Snapshot) GetInstance() string {
@@ -1325,6 +1462,13 @@ func (x *Snapshot) GetCloneLacksMemory() bool {
 	return false
 }
 
+func (x *Snapshot) GetWantsPing() bool {
+	if x != nil {
+		return x.WantsPing
+	}
+	return false
+}
+
 func (x *Snapshot) GetNumbered() string {
 	if x != nil {
 		return x.Numbered
@@ -1354,7 +1498,7 @@ type CatchUp struct {
 
 func (x *CatchUp) Reset() {
 	*x = CatchUp{}
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1366,7 +1510,7 @@ func (x *CatchUp) String() string {
 func (*CatchUp) ProtoMessage() {}
 
 func (x *CatchUp) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[10]
+	mi := &file_wire_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1379,7 +1523,7 @@ func (x *CatchUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CatchUp.ProtoReflect.Descriptor instead.
 func (*CatchUp) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{10}
+	return file_wire_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *CatchUp) GetMilliseconds() int64 {
@@ -1443,7 +1587,7 @@ type ServerCertificate struct {
 
 func (x *ServerCertificate) Reset() {
 	*x = ServerCertificate{}
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1455,7 +1599,7 @@ func (x *ServerCertificate) String() string {
 func (*ServerCertificate) ProtoMessage() {}
 
 func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[11]
+	mi := &file_wire_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1468,7 +1612,7 @@ func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerCertificate.ProtoReflect.Descriptor instead.
 func (*ServerCertificate) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{11}
+	return file_wire_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *ServerCertificate) GetRevision() string {
@@ -1503,7 +1647,7 @@ type Drift struct {
 
 func (x *Drift) Reset() {
 	*x = Drift{}
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1515,7 +1659,7 @@ func (x *Drift) String() string {
 func (*Drift) ProtoMessage() {}
 
 func (x *Drift) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[12]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1528,7 +1672,7 @@ func (x *Drift) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drift.ProtoReflect.Descriptor instead.
 func (*Drift) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{12}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *Drift) GetRevertedAtMilliseconds() int64 {
@@ -1557,7 +1701,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1569,7 +1713,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1582,7 +1726,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1619,7 +1763,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1631,7 +1775,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1644,7 +1788,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1712,7 +1856,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1724,7 +1868,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1737,7 +1881,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -1906,7 +2050,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1918,7 +2062,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1931,7 +2075,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -2012,7 +2156,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2024,7 +2168,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2037,7 +2181,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Server) GetStartId() string {
@@ -2269,7 +2413,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2281,7 +2425,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2294,7 +2438,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Feed) GetReceiver() ReceiverState {
@@ -2330,7 +2474,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2342,7 +2486,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2355,7 +2499,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2384,7 +2528,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2396,7 +2540,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2409,7 +2553,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2441,15 +2585,17 @@ func (x *CloneProgress) GetEstimate() int64 {
 }
 
 type AskRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Instance      string                 `protobuf:"bytes,1,opt,name=instance,proto3" json:"instance,omitempty"` // the caller
+	state    protoimpl.MessageState `protogen:"open.v1"`
+	Instance string                 `protobuf:"bytes,1,opt,name=instance,proto3" json:"instance,omitempty"` // the caller
+	// marker_only asks for a reply that does not wait for mysqld. Releases before 0.6.0 ignore it.
+	MarkerOnly    bool `protobuf:"varint,2,opt,name=marker_only,json=markerOnly,proto3" json:"marker_only,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2461,7 +2607,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2474,7 +2620,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2482,6 +2628,13 @@ func (x *AskRequest) GetInstance() string {
 		return x.Instance
 	}
 	return ""
+}
+
+func (x *AskRequest) GetMarkerOnly() bool {
+	if x != nil {
+		return x.MarkerOnly
+	}
+	return false
 }
 
 type AskReply struct {
@@ -2510,7 +2663,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2522,7 +2675,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2535,7 +2688,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2628,7 +2781,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2640,7 +2793,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2653,7 +2806,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2688,7 +2841,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2700,7 +2853,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2713,7 +2866,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2740,7 +2893,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2752,7 +2905,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2765,7 +2918,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2790,7 +2943,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2802,7 +2955,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2815,7 +2968,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -2823,9 +2976,15 @@ var File_wire_proto protoreflect.FileDescriptor
 const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"\n" +
-	"wire.proto\x12\x0fkeelson.wire.v1\"(\n" +
+	"wire.proto\x12\x0fkeelson.wire.v1\"_\n" +
 	"\fWatchRequest\x12\x18\n" +
-	"\astandby\x18\x01 \x01(\bR\astandby\"\xb4\x02\n" +
+	"\astandby\x18\x01 \x01(\bR\astandby\x125\n" +
+	"\bfailover\x18\x02 \x01(\v2\x19.keelson.wire.v1.FailoverR\bfailover\"[\n" +
+	"\bFailover\x121\n" +
+	"\x14timeout_milliseconds\x18\x01 \x01(\x03R\x13timeoutMilliseconds\x12\x1c\n" +
+	"\tinstances\x18\x02 \x01(\x05R\tinstances\"\r\n" +
+	"\vPingRequest\"\v\n" +
+	"\tPingReply\"\xb4\x02\n" +
 	"\x05Order\x12\x1f\n" +
 	"\vcluster_uid\x18\x01 \x01(\tR\n" +
 	"clusterUid\x12\x14\n" +
@@ -2890,7 +3049,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xb5\v\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xd4\v\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -2928,7 +3087,9 @@ const file_wire_proto_rawDesc = "" +
 	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
 	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailed\x12\x1c\n" +
 	"\tadvancing\x187 \x01(\bR\tadvancing\x12,\n" +
-	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemory\x12\x1a\n" +
+	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemory\x12\x1d\n" +
+	"\n" +
+	"wants_ping\x18a \x01(\bR\twantsPing\x12\x1a\n" +
 	"\bnumbered\x18F \x01(\tR\bnumberedB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\x80\x02\n" +
@@ -3036,10 +3197,12 @@ const file_wire_proto_rawDesc = "" +
 	"\x05donor\x18\x01 \x01(\tR\x05donor\x12\x14\n" +
 	"\x05stage\x18\x02 \x01(\tR\x05stage\x12\x14\n" +
 	"\x05bytes\x18\x03 \x01(\x03R\x05bytes\x12\x1a\n" +
-	"\bestimate\x18\x04 \x01(\x03R\bestimate\"(\n" +
+	"\bestimate\x18\x04 \x01(\x03R\bestimate\"I\n" +
 	"\n" +
 	"AskRequest\x12\x1a\n" +
-	"\binstance\x18\x01 \x01(\tR\binstance\"\xcc\x03\n" +
+	"\binstance\x18\x01 \x01(\tR\binstance\x12\x1f\n" +
+	"\vmarker_only\x18\x02 \x01(\bR\n" +
+	"markerOnly\"\xcc\x03\n" +
 	"\bAskReply\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12/\n" +
 	"\x06marker\x18\x02 \x01(\v2\x17.keelson.wire.v1.MarkerR\x06marker\x12*\n" +
@@ -3098,9 +3261,10 @@ const file_wire_proto_rawDesc = "" +
 	"\x1aRECEIVER_STATE_UNSPECIFIED\x10\x00\x12\x16\n" +
 	"\x12RECEIVER_STATE_OFF\x10\x03\x12\x1d\n" +
 	"\x19RECEIVER_STATE_CONNECTING\x10\x01\x12\x1c\n" +
-	"\x18RECEIVER_STATE_CONNECTED\x10\x022\xd1\x04\n" +
+	"\x18RECEIVER_STATE_CONNECTED\x10\x022\x93\x05\n" +
 	"\bInstance\x12C\n" +
-	"\x05Watch\x12\x1d.keelson.wire.v1.WatchRequest\x1a\x19.keelson.wire.v1.Snapshot0\x01\x12K\n" +
+	"\x05Watch\x12\x1d.keelson.wire.v1.WatchRequest\x1a\x19.keelson.wire.v1.Snapshot0\x01\x12@\n" +
+	"\x04Ping\x12\x1c.keelson.wire.v1.PingRequest\x1a\x1a.keelson.wire.v1.PingReply\x12K\n" +
 	"\n" +
 	"Initialize\x12 .keelson.wire.v1.InitializeOrder\x1a\x1b.keelson.wire.v1.OrderReply\x12A\n" +
 	"\x05Clone\x12\x1b.keelson.wire.v1.CloneOrder\x1a\x1b.keelson.wire.v1.OrderReply\x12B\n" +
@@ -3123,97 +3287,103 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 29)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
 	(HangKind)(0),              // 2: keelson.wire.v1.HangKind
 	(ReceiverState)(0),         // 3: keelson.wire.v1.ReceiverState
 	(*WatchRequest)(nil),       // 4: keelson.wire.v1.WatchRequest
-	(*Order)(nil),              // 5: keelson.wire.v1.Order
-	(*OrderReply)(nil),         // 6: keelson.wire.v1.OrderReply
-	(*Member)(nil),             // 7: keelson.wire.v1.Member
-	(*InitializeOrder)(nil),    // 8: keelson.wire.v1.InitializeOrder
-	(*RestoreSource)(nil),      // 9: keelson.wire.v1.RestoreSource
-	(*CloneOrder)(nil),         // 10: keelson.wire.v1.CloneOrder
-	(*RoleOrder)(nil),          // 11: keelson.wire.v1.RoleOrder
-	(*RewindOrder)(nil),        // 12: keelson.wire.v1.RewindOrder
-	(*Snapshot)(nil),           // 13: keelson.wire.v1.Snapshot
-	(*CatchUp)(nil),            // 14: keelson.wire.v1.CatchUp
-	(*ServerCertificate)(nil),  // 15: keelson.wire.v1.ServerCertificate
-	(*Drift)(nil),              // 16: keelson.wire.v1.Drift
-	(*Volume)(nil),             // 17: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 18: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 19: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 20: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 21: keelson.wire.v1.Server
-	(*Feed)(nil),               // 22: keelson.wire.v1.Feed
-	(*Hearsay)(nil),            // 23: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 24: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 25: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 26: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 27: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 28: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 29: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 30: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 31: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 32: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*Failover)(nil),           // 5: keelson.wire.v1.Failover
+	(*PingRequest)(nil),        // 6: keelson.wire.v1.PingRequest
+	(*PingReply)(nil),          // 7: keelson.wire.v1.PingReply
+	(*Order)(nil),              // 8: keelson.wire.v1.Order
+	(*OrderReply)(nil),         // 9: keelson.wire.v1.OrderReply
+	(*Member)(nil),             // 10: keelson.wire.v1.Member
+	(*InitializeOrder)(nil),    // 11: keelson.wire.v1.InitializeOrder
+	(*RestoreSource)(nil),      // 12: keelson.wire.v1.RestoreSource
+	(*CloneOrder)(nil),         // 13: keelson.wire.v1.CloneOrder
+	(*RoleOrder)(nil),          // 14: keelson.wire.v1.RoleOrder
+	(*RewindOrder)(nil),        // 15: keelson.wire.v1.RewindOrder
+	(*Snapshot)(nil),           // 16: keelson.wire.v1.Snapshot
+	(*CatchUp)(nil),            // 17: keelson.wire.v1.CatchUp
+	(*ServerCertificate)(nil),  // 18: keelson.wire.v1.ServerCertificate
+	(*Drift)(nil),              // 19: keelson.wire.v1.Drift
+	(*Volume)(nil),             // 20: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 21: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 22: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 23: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 24: keelson.wire.v1.Server
+	(*Feed)(nil),               // 25: keelson.wire.v1.Feed
+	(*Hearsay)(nil),            // 26: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 27: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 28: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 29: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 30: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 31: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 32: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 33: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 34: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 35: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
-	31, // 0: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
-	13, // 1: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
-	5,  // 2: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
-	9,  // 3: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
-	5,  // 4: keelson.wire.v1.CloneOrder.order:type_name -> keelson.wire.v1.Order
-	5,  // 5: keelson.wire.v1.RoleOrder.order:type_name -> keelson.wire.v1.Order
-	0,  // 6: keelson.wire.v1.RoleOrder.role:type_name -> keelson.wire.v1.Role
-	7,  // 7: keelson.wire.v1.RoleOrder.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 8: keelson.wire.v1.RoleOrder.members:type_name -> keelson.wire.v1.Member
-	7,  // 9: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
-	5,  // 10: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
-	1,  // 11: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	19, // 12: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	20, // 13: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	21, // 14: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	24, // 15: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	18, // 16: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	17, // 17: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	16, // 18: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
-	15, // 19: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
-	14, // 20: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
-	2,  // 21: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 22: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	7,  // 23: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	7,  // 24: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	23, // 25: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 26: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	22, // 27: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
-	3,  // 28: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
-	19, // 29: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	20, // 30: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	14, // 31: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
-	32, // 32: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 33: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	8,  // 34: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	10, // 35: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	11, // 36: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	12, // 37: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	25, // 38: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	27, // 39: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	29, // 40: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	13, // 41: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	6,  // 42: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	6,  // 43: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	6,  // 44: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	6,  // 45: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	26, // 46: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	28, // 47: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	30, // 48: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	41, // [41:49] is the sub-list for method output_type
-	33, // [33:41] is the sub-list for method input_type
-	33, // [33:33] is the sub-list for extension type_name
-	33, // [33:33] is the sub-list for extension extendee
-	0,  // [0:33] is the sub-list for field type_name
+	5,  // 0: keelson.wire.v1.WatchRequest.failover:type_name -> keelson.wire.v1.Failover
+	34, // 1: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	16, // 2: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
+	8,  // 3: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
+	12, // 4: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
+	8,  // 5: keelson.wire.v1.CloneOrder.order:type_name -> keelson.wire.v1.Order
+	8,  // 6: keelson.wire.v1.RoleOrder.order:type_name -> keelson.wire.v1.Order
+	0,  // 7: keelson.wire.v1.RoleOrder.role:type_name -> keelson.wire.v1.Role
+	10, // 8: keelson.wire.v1.RoleOrder.in_sync:type_name -> keelson.wire.v1.Member
+	10, // 9: keelson.wire.v1.RoleOrder.members:type_name -> keelson.wire.v1.Member
+	10, // 10: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
+	8,  // 11: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
+	1,  // 12: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
+	22, // 13: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	23, // 14: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	24, // 15: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	27, // 16: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	21, // 17: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	20, // 18: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	19, // 19: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	18, // 20: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
+	17, // 21: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
+	2,  // 22: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 23: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	10, // 24: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	10, // 25: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	26, // 26: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 27: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	25, // 28: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
+	3,  // 29: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
+	22, // 30: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	23, // 31: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	17, // 32: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
+	35, // 33: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 34: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	6,  // 35: keelson.wire.v1.Instance.Ping:input_type -> keelson.wire.v1.PingRequest
+	11, // 36: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	13, // 37: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	14, // 38: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	15, // 39: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	28, // 40: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	30, // 41: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	32, // 42: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	16, // 43: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	7,  // 44: keelson.wire.v1.Instance.Ping:output_type -> keelson.wire.v1.PingReply
+	9,  // 45: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	9,  // 46: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	9,  // 47: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	9,  // 48: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	29, // 49: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	31, // 50: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	33, // 51: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	43, // [43:52] is the sub-list for method output_type
+	34, // [34:43] is the sub-list for method input_type
+	34, // [34:34] is the sub-list for extension type_name
+	34, // [34:34] is the sub-list for extension extendee
+	0,  // [0:34] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3221,14 +3391,14 @@ func file_wire_proto_init() {
 	if File_wire_proto != nil {
 		return
 	}
-	file_wire_proto_msgTypes[9].OneofWrappers = []any{}
+	file_wire_proto_msgTypes[12].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   29,
+			NumMessages:   32,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -25,6 +25,7 @@ const _ = grpc.SupportPackageIsVersion9
 
 const (
 	Instance_Watch_FullMethodName       = "/keelson.wire.v1.Instance/Watch"
+	Instance_Ping_FullMethodName        = "/keelson.wire.v1.Instance/Ping"
 	Instance_Initialize_FullMethodName  = "/keelson.wire.v1.Instance/Initialize"
 	Instance_Clone_FullMethodName       = "/keelson.wire.v1.Instance/Clone"
 	Instance_SetRole_FullMethodName     = "/keelson.wire.v1.Instance/SetRole"
@@ -42,6 +43,8 @@ const (
 type InstanceClient interface {
 	// Watch streams a full Snapshot at once, on every change, and each second as a heartbeat. Caller: operator.
 	Watch(ctx context.Context, in *WatchRequest, opts ...grpc.CallOption) (grpc.ServerStreamingClient[Snapshot], error)
+	// Ping answers Snapshot.wants_ping. Caller: the leading operator.
+	Ping(ctx context.Context, in *PingRequest, opts ...grpc.CallOption) (*PingReply, error)
 	// Initialize creates the cluster's initial datadir. Rejected unless the instance is EMPTY. Returns once the order is
 	// stored; Watch reports the progress. Caller: operator.
 	Initialize(ctx context.Context, in *InitializeOrder, opts ...grpc.CallOption) (*OrderReply, error)
@@ -93,6 +96,16 @@ func (c *instanceClient) Watch(ctx context.Context, in *WatchRequest, opts ...gr
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Instance_WatchClient = grpc.ServerStreamingClient[Snapshot]
+
+func (c *instanceClient) Ping(ctx context.Context, in *PingRequest, opts ...grpc.CallOption) (*PingReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(PingReply)
+	err := c.cc.Invoke(ctx, Instance_Ping_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
 
 func (c *instanceClient) Initialize(ctx context.Context, in *InitializeOrder, opts ...grpc.CallOption) (*OrderReply, error) {
 	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
@@ -181,6 +194,8 @@ func (c *instanceClient) CommitEmpty(ctx context.Context, in *CommitEmptyRequest
 type InstanceServer interface {
 	// Watch streams a full Snapshot at once, on every change, and each second as a heartbeat. Caller: operator.
 	Watch(*WatchRequest, grpc.ServerStreamingServer[Snapshot]) error
+	// Ping answers Snapshot.wants_ping. Caller: the leading operator.
+	Ping(context.Context, *PingRequest) (*PingReply, error)
 	// Initialize creates the cluster's initial datadir. Rejected unless the instance is EMPTY. Returns once the order is
 	// stored; Watch reports the progress. Caller: operator.
 	Initialize(context.Context, *InitializeOrder) (*OrderReply, error)
@@ -216,6 +231,9 @@ type UnimplementedInstanceServer struct{}
 
 func (UnimplementedInstanceServer) Watch(*WatchRequest, grpc.ServerStreamingServer[Snapshot]) error {
 	return status.Error(codes.Unimplemented, "method Watch not implemented")
+}
+func (UnimplementedInstanceServer) Ping(context.Context, *PingRequest) (*PingReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method Ping not implemented")
 }
 func (UnimplementedInstanceServer) Initialize(context.Context, *InitializeOrder) (*OrderReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method Initialize not implemented")
@@ -269,6 +287,24 @@ func _Instance_Watch_Handler(srv interface{}, stream grpc.ServerStream) error {
 
 // This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
 type Instance_WatchServer = grpc.ServerStreamingServer[Snapshot]
+
+func _Instance_Ping_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(PingRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(InstanceServer).Ping(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Instance_Ping_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(InstanceServer).Ping(ctx, req.(*PingRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
 
 func _Instance_Initialize_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
 	in := new(InitializeOrder)
@@ -396,6 +432,10 @@ var Instance_ServiceDesc = grpc.ServiceDesc{
 	ServiceName: "keelson.wire.v1.Instance",
 	HandlerType: (*InstanceServer)(nil),
 	Methods: []grpc.MethodDesc{
+		{
+			MethodName: "Ping",
+			Handler:    _Instance_Ping_Handler,
+		},
 		{
 			MethodName: "Initialize",
 			Handler:    _Instance_Initialize_Handler,
