@@ -23,6 +23,7 @@ const (
 	causeNumbers = "numbers"
 	causeZone    = "zone"
 	causeRebuild = "rebuild"
+	causeCopy    = "copy"
 )
 
 // difference is a table whose rows may differ from the source's.
@@ -58,6 +59,8 @@ func findingOf(t task.Task, timeline string, differences []difference) finding.F
 			"than the default since the backup; the end of a full backup is exact"},
 		{causeRebuild, "generated columns or full-text indexes of %s may differ from the source's, because a dump does not " +
 			"hold them exactly; a physical backup does"},
+		{causeCopy, "columns of %s may differ from the source's, because SQL cannot copy them exactly; the Job's log names them, and " +
+			"a restore into a new cluster keeps them"},
 	} {
 		var tables []string
 		for _, d := range differences {
@@ -76,8 +79,14 @@ func findingOf(t task.Task, timeline string, differences []difference) finding.F
 	return finding.New("tables", strings.Join(messages, "; "), append(slices.Compact(facts), timeline)...)
 }
 
-// awaitAcceptance keeps the verified data of a table restore out of the cluster until the user accepts its finding.
-func (w *restoration) awaitAcceptance(ctx context.Context, found finding.Finding) error {
+// awaitAcceptance reports the verified data of a table restore, and waits until the user accepts its finding.
+func (w *restoration) awaitAcceptance(ctx context.Context) error {
+	result, err := w.result()
+	if err != nil {
+		return err
+	}
+	w.Report.Update(func(s *task.Status) { s.Restore = result })
+	found := result.Finding
 	accepted := func() bool {
 		text, _ := os.ReadFile(w.Task.Tables.AcceptFile) // a missing file accepts nothing
 		return string(text) == found.ID

@@ -40,12 +40,7 @@ func (r Runner) dropStaging(ctx context.Context) error { return r.onCluster(ctx,
 
 // copyTables copies the requested tables from the restored data into the cluster.
 func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server) error {
-	result, err := w.result()
-	if err != nil {
-		return err
-	}
-	w.Report.Update(func(s *task.Status) { s.Restore = result })
-	if err := w.awaitAcceptance(ctx, result.Finding); err != nil {
+	if err := w.awaitAcceptance(ctx); err != nil {
 		return err
 	}
 	config := server.Login()
@@ -54,7 +49,10 @@ func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server)
 		return err
 	}
 	defer func() { _ = db.Close() }() // the server is killed next
-	err = w.onCluster(ctx, func(restore undo.Restore, ctx context.Context) error { return restore.Run(ctx, db) })
+	err = w.onCluster(ctx, func(restore undo.Restore, ctx context.Context) error {
+		restore.Accept = w.acceptCopy
+		return restore.Run(ctx, db)
+	})
 	select {
 	case <-server.Exited():
 		if err != nil && ctx.Err() == nil {
@@ -63,4 +61,14 @@ func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server)
 	default:
 	}
 	return err
+}
+
+// acceptCopy waits for the user to accept the columns that the copy into the cluster could not keep exactly.
+func (w *restoration) acceptCopy(ctx context.Context, limits []tables.Limit) error {
+	w.differences = nil // those of the restored point have been accepted
+	for _, limit := range limits {
+		w.Log.Info("A column is not exact", "table", limit.Table.String(), "column", limit.Column, "cause", limit.Cause)
+		w.mayDiffer(causeCopy, limit.Table.String(), limit.Column)
+	}
+	return w.awaitAcceptance(ctx)
 }

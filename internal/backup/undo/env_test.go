@@ -5,6 +5,7 @@ package undo
 import (
 	"context"
 	"database/sql"
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -84,6 +85,7 @@ func (e *env) attempt(t *testing.T, number int, objects ...task.Object) Restore 
 	return Restore{
 		Task:   task.Tables{Prefix: naming.StagingPrefix(t.Name()), Attempt: number, Objects: objects},
 		Report: &task.Reporter{}, Log: testr.New(t),
+		Accept: func(_ context.Context, limits []tables.Limit) error { return fmt.Errorf("not accepted: %v", limits) },
 		Connect: func(context.Context) (*Primary, error) {
 			db, root := openTarget(t, e.target, naming.AccountLoader, "secret"), open(t, e.target, "root", "")
 			return &Primary{

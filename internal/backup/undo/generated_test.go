@@ -3,9 +3,11 @@
 package undo
 
 import (
+	"context"
 	"fmt"
 	"testing"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/copytest"
 	"github.com/keelson-dev/mysql-operator/internal/testing/copytest/generate"
@@ -35,6 +37,7 @@ func restoreGeneratedTables(t *testing.T, b *copytest.Batch) {
 			restored := copytest.Copy{Path: "table restore", DB: copytest.Open(t, "clerk", e.target.Socket)}
 			r := e.attempt(t, 1, task.Object{Database: s.Database})
 			r.Log = restored.Warnings()
+			r.Accept = func(context.Context, []tables.Limit) error { return nil }
 			_, err := e.run(t, r)
 			if e.cleanUp(t); err != nil {
 				b.Fail(t, fmt.Sprintf("restore %s: %v", s.Database, err))

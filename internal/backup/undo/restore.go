@@ -20,8 +20,10 @@ type Restore struct {
 	Task task.Tables
 	// Connect finds the open primary. It is called again after a failover.
 	Connect func(context.Context) (*Primary, error)
-	Report  *task.Reporter
-	Log     logr.Logger
+	// Accept returns once the user has accepted the columns that were not copied exactly. It precedes the rename.
+	Accept func(context.Context, []tables.Limit) error
+	Report *task.Reporter
+	Log    logr.Logger
 }
 
 func (r Restore) staging() staging { return staging(r.Task.Prefix) }
@@ -82,6 +84,11 @@ type load struct {
 	warnings []string
 	crashes  crashes
 	limits   tables.Limits
+	// recomputed are the generated columns of the tables in which some have got other values.
+	recomputed tables.Limits
+	// accepted counts the inexact columns that the user has accepted. published is set by the last pass.
+	accepted  int
+	published bool
 }
 
 // Run copies the objects from a temporary server that was opened with tables.Open. After a failover, it keeps the
@@ -96,10 +103,23 @@ func (r Restore) Run(ctx context.Context, source *sql.DB) error {
 		l.limits.Add(i.Limits...)
 		i.staged = tables.Name{Database: r.staging().database(r.Task.Attempt, selected.databaseIndex(i.final.Database)), Table: i.final.Table}
 	}
-	return r.onPrimary(ctx, l.pass)
+	for {
+		if err := r.onPrimary(ctx, l.pass); err != nil || l.published {
+			return err
+		}
+		// No session is held meanwhile, and the next pass compares the copies again.
+		inexact := l.inexact()
+		if err := r.Accept(ctx, inexact); err != nil {
+			return err
+		}
+		l.accepted = len(inexact)
+	}
 }
 
-// pass does what is left to do, on one primary.
+// inexact returns the columns that may differ from the source's. It never loses one.
+func (l *load) inexact() []tables.Limit { return append(l.limits.List(), l.recomputed.List()...) }
+
+// pass does what is left to do, on one primary. It ends before the rename if the user must accept something.
 func (l *load) pass(ctx context.Context, p *Primary) error {
 	// Before the marker is read, so that an earlier attempt cannot publish afterwards.
 	if err := l.staging().dropBefore(ctx, p.DB, l.Task.Attempt); err != nil {
@@ -110,12 +130,14 @@ func (l *load) pass(ctx context.Context, p *Primary) error {
 		return err
 	}
 	if state != markerPublished {
-		if err := l.crashes.guard(ctx, p, l.stage); err != nil {
+		if err := l.crashes.guard(ctx, p, l.stage); err != nil || len(l.inexact()) > l.accepted {
 			return err
 		}
 	}
 	l.begin(task.StagePublishing, 0)
-	return l.publish(ctx, p.DB, state)
+	err = l.publish(ctx, p.DB, state)
+	l.published = err == nil
+	return err
 }
 
 // stage leaves verified tables in the staging databases.
@@ -229,6 +251,7 @@ func (l *load) compare(ctx context.Context, copier tables.Copier, i *item) error
 		return refuse("%w; to recover this table, restore into a new cluster", err)
 	}
 	if got.Generated != i.sum.Generated {
+		l.recomputed.Add(i.GeneratedLimits()...)
 		l.warn(fmt.Sprintf("stored generated columns of %s were computed again, and have other values than before", i.final))
 	}
 	// Without statistics, the first queries of clients could get the plans for an empty table.

@@ -55,7 +55,7 @@ func TestRestoreOnRealServers(t *testing.T) {
 		{"a replaced attempt cannot publish", e.replacedAttempt},
 		{"labels and programs that MySQL misprints are restored", e.unusualDefinitions},
 		{"generated columns keep the time zone of their writer", e.generatedInAnotherZone},
-		{"generated columns that differ are reported", e.generatedColumns},
+		{"generated columns that differ must be accepted", e.generatedColumns},
 		{"a value above max_allowed_packet names the setting", e.valueTooLarge},
 		{"only a replica that applies has a lag", e.replicaLag},
 	} {
@@ -321,9 +321,22 @@ func (e *env) generatedColumns(t *testing.T) {
 	t.Helper()
 	e.query(t, e.source, "SET time_zone = '+00:07'; CREATE TABLE vals.odd (ts TIMESTAMP, t TIME AS (ts) STORED) SELECT NOW() ts")
 	defer e.query(t, e.source, "DROP TABLE vals.odd")
-	if result := e.restore(t, task.Object{Database: "vals", Table: "odd"}); !strings.Contains(result.Warning, "column `t` of") {
-		t.Errorf("got %+v; want a warning", result)
+	r, asked := e.attempt(t, 1, task.Object{Database: "vals", Table: "odd"}), 0
+	target := open(t, e.target, "root", "")
+	r.Accept = func(ctx context.Context, limits []tables.Limit) error {
+		if asked++; limits[0].Column != "t" {
+			t.Errorf("asked to accept %v", limits)
+		}
+		published, err := tables.Query(ctx, target, "SELECT 1 FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'vals'")
+		if len(published) > 0 {
+			t.Error("the table has its name before it was accepted")
+		}
+		return err
 	}
+	if result, err := e.run(t, r); err != nil || asked != 1 || !strings.Contains(result.Warning, "column `t` of") {
+		t.Errorf("got %+v and %v after %d questions; want one, and a warning", result, err, asked)
+	}
+	e.cleanUp(t)
 	e.expectSame(t, "SELECT ts FROM vals.odd")
 }
 

@@ -95,11 +95,15 @@ func TestReplicaWithOtherRowNumbersIsReportedAsBroken(t *testing.T) {
 	}
 }
 
+// No time zone that a logical copy tries reproduces the generated value.
+const inexactTable = "SET time_zone = '+00:07'; CREATE TABLE app.clock (ts TIMESTAMP, t TIME AS (ts) STORED) SELECT NOW() ts"
+
 func TestRestoreOfRenumberedRowsWaitsForTheUser(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	k, app := w.volumeTasks(), w.connect("db-0")
 	awaitArchive := k.archive()
+	w.script("db-0", inexactTable)
 	k.backupFrom("db-0", "before", plan.Physical)
 	w.script("db-0", "USE app; CREATE TABLE exact (v INT); INSERT INTO exact VALUES (1); ALTER TABLE exact ADD id SERIAL PRIMARY KEY")
 	w.insertOutOfOrder(app)
@@ -133,9 +137,19 @@ func TestRestoreOfRenumberedRowsWaitsForTheUser(t *testing.T) {
 	}
 	w.admin("db-0").expect("SHOW DATABASES WHERE `Database` RLIKE 'copy|keelson'", "")
 	w.must(os.WriteFile(restore.Tables.AcceptFile, []byte(found.ID), 0o600))
+	w.eventually("the restore waits again", func() bool {
+		s := report.Status()
+		return s.Stage == task.StageAwaitingAcceptance && s.Restore.Finding != found || ended()
+	})
+	if found = report.Status().Restore.Finding; ended() || !strings.HasPrefix(found.Message, "columns of `app`.`clock` may differ") {
+		t.Fatalf("the inexact copy did not wait: %+v, %+v", report.Status(), found)
+	}
+	w.admin("db-0").expect("SHOW DATABASES LIKE 'copy'", "")
+	w.must(os.WriteFile(restore.Tables.AcceptFile, []byte(found.ID), 0o600))
 	w.eventually("the restore ends", ended)
 	w.admin("db-0").expect("SELECT CONCAT(c.v, ' instead of ', a.v) FROM copy.ledger c, app.ledger a", "1 instead of 2")
 
+	w.script("db-0", "DROP TABLE app.clock, copy.clock")
 	k.backupFrom("db-0", "after", plan.Physical)
 	app.exec("INSERT INTO ledger (v) VALUES (3)")
 	awaitArchive()
