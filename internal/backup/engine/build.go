@@ -59,7 +59,8 @@ func (w *restoration) finish(ctx context.Context, stage plan.Stage, r *replayer)
 		err = task.Permanent(fmt.Errorf("the restored data has the GTID set %q instead of %q", executed, w.plan.Set))
 	}
 	if err == nil {
-		err = errors.Join(w.warnAboutNumbers(ctx, server.DB), w.warnAboutPrepared(ctx, server.DB), w.warnAboutReplay(ctx, server.DB))
+		err = errors.Join(w.warnAboutNumbers(ctx, server.DB), w.warnAboutPrepared(ctx, server.DB), w.warnAboutReplay(ctx, server.DB),
+			w.noteOtherEngines(ctx, server.DB))
 	}
 	if err != nil {
 		server.Kill()

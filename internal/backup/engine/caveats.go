@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
@@ -24,6 +25,34 @@ func (w *restoration) warnAboutPrepared(ctx context.Context, db *sql.DB) error {
 		w.warn("the XA transactions " + someOf(xids) + " were prepared at this point, and hold their locks until you run XA COMMIT or XA ROLLBACK")
 	case w.Task.Kind == task.KindTables:
 		w.warn("the XA transactions " + someOf(xids) + " were prepared but not committed at this point, so their changes are not restored")
+	}
+	return err
+}
+
+// withRoundedValues matches the tables with a column whose values or labels mysqldump may have changed.
+const withRoundedValues = `(TABLE_SCHEMA, TABLE_NAME) IN (SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
+	WHERE DATA_TYPE IN ('float', 'json') OR DATA_TYPE IN ('enum', 'set') AND INSTR(COLUMN_TYPE, '?'))`
+
+// noteLimitsOfDump records what a dump that has just been loaded did not hold exactly.
+func (w *restoration) noteLimitsOfDump(ctx context.Context, db *sql.DB, backup plan.Manifest) (err error) {
+	names := backup.InexactTables
+	if !backup.ExactRows {
+		names, err = queryStrings(ctx, db, listTables+` AND TABLE_SCHEMA `+userSchemas+` AND `+withRoundedValues)
+	}
+	for _, table := range names {
+		w.mayDiffer(causeDump, table, "")
+	}
+	for _, xid := range backup.MissingXIDs {
+		w.mayDiffer(causeXA, xid, "")
+	}
+	return err
+}
+
+// noteOtherEngines records the tables that are empty in a physical backup, and in every clone of the restored data.
+func (w *restoration) noteOtherEngines(ctx context.Context, db *sql.DB) error {
+	names, err := queryStrings(ctx, db, listTables+` AND ENGINE <> 'InnoDB' AND TABLE_SCHEMA `+userSchemas)
+	for _, table := range names {
+		w.mayDiffer(causeEngine, table, "")
 	}
 	return err
 }

@@ -24,12 +24,15 @@ const (
 	causeZone    = "zone"
 	causeRebuild = "rebuild"
 	causeCopy    = "copy"
+	causeDump    = "dump"
+	causeEngine  = "engine"
+	causeXA      = "xa"
 )
 
 // difference is a table whose rows may differ from the source's.
 type difference struct {
 	cause string
-	// table is quoted. detail tells apart the differences of one table and cause.
+	// table is quoted, or is an XID. detail tells apart the differences of one table and cause.
 	table, detail string
 }
 
@@ -61,6 +64,9 @@ func findingOf(t task.Task, timeline string, differences []difference) finding.F
 			"hold them exactly; a physical backup does"},
 		{causeCopy, "columns of %s may differ from the source's, because SQL cannot copy them exactly; the Job's log names them, and " +
 			"a restore into a new cluster keeps them"},
+		{causeDump, "columns of %s may differ from the source's, because the dump does not hold them exactly; a physical backup does"},
+		{causeEngine, "the rows of %s are missing, because only InnoDB tables are cloned; a logical backup has them"},
+		{causeXA, "the prepared XA transactions %s are missing from the dump; a physical backup has them"},
 	} {
 		var tables []string
 		for _, d := range differences {

@@ -53,7 +53,7 @@ func (w *restoration) loadDump(ctx context.Context, backup plan.Manifest, variab
 	// The XA transactions are prepared last, because their locks would block ALTER TABLE.
 	return w.spool(func(prepared io.Writer) error { return w.load(ctx, server, backup, prepared, definer) }, func(prepared io.Reader) error {
 		err := errors.Join(convertToInnoDB(ctx, server.DB), w.rebuildTables(ctx, server.DB, backup, variables), accounts.drop(ctx, w.warn),
-			redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added))
+			redateEventRecords(ctx, server.DB), uninstallUnused(ctx, server.DB, added), w.noteLimitsOfDump(ctx, server.DB, backup))
 		if err == nil && backup.PreparedSize > 0 {
 			err = w.runScript(ctx, server, backup, prepared)
 		}

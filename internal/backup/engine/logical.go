@@ -144,7 +144,7 @@ func (b clusterBackup) dumpPrepared(ctx context.Context, xids []string, manifest
 	if err != nil {
 		return fmt.Errorf("read the prepared XA transactions: %w", err)
 	}
-	if len(missing) > 0 {
+	if manifest.MissingXIDs = missing; len(missing) > 0 {
 		manifest.Warnings = append(manifest.Warnings, "the backup lacks the prepared XA transactions "+someOf(missing)+", and cannot be "+
 			"restored past their end if they changed rows, because MySQL shows those only in binlogs that the primary does not have; "+
 			"end them and back up again, or use the method Physical")
@@ -239,6 +239,7 @@ func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *p
 	})
 	if what.rows != nil {
 		manifest.ExactRows, manifest.Warnings = true, append(manifest.Warnings, what.rows.limits.Warnings(shownColumns)...)
+		manifest.InexactTables = what.rows.limits.Tables()
 		for _, warning := range what.rows.limits.Warnings(math.MaxInt) {
 			r.Log.Info("Some columns are not exact", "warning", warning)
 		}

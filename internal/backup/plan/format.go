@@ -84,6 +84,10 @@ type Manifest struct {
 	VolumeSnapshot *VolumeSnapshot `json:"volumeSnapshot,omitempty"`
 	// Warnings name what the backup does not contain.
 	Warnings []string `json:"warnings,omitempty"`
+	// InexactTables are the quoted tables with a column that a dump does not hold exactly, and MissingXIDs the prepared
+	// XA transactions that it lacks. Release 0.5.0 recorded both only in Warnings.
+	InexactTables []string `json:"inexactTables,omitempty"`
+	MissingXIDs   []string `json:"missingXIDs,omitempty"`
 }
 
 // series returns the MySQL version without its patch number.

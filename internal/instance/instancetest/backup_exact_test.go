@@ -65,9 +65,15 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 			"👍📁' 1234567.875 1.50 DATETIME 2024-03-01,👎📁' 1234567.875")
 	}
 
+	w.script("db-0", inexactTable)
 	w.script("db-0", "XA START 'd'; DELETE FROM app.t; XA END 'd'; XA PREPARE 'd'; FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
-	if got := w.volumeTasks().tryDump("purged"); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "X'64',X'',1") {
+	k = w.volumeTasks()
+	if got := k.tryDump("purged"); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "X'64',X'',1") {
 		t.Errorf("a dump after the binlog was purged ends with %s %+v", got.Error, got.Backup)
+	}
+	if got := k.run(k.drill(task.Restore{SnapshotID: "purged"})); got.Error != "" || !strings.Contains(got.Restore.Finding.Message, "X'64',X'',1") ||
+		!strings.HasPrefix(got.Restore.Finding.Message, "columns of `app`.`clock` may differ") {
+		t.Errorf("the restore of that dump ends with %s %+v", got.Error, got.Restore)
 	}
 }
 

@@ -65,6 +65,17 @@ func (l *Limits) List() []Limit {
 	return slices.Clone(l.list)
 }
 
+// Tables returns the quoted names of the tables that may differ in a copy.
+func (l *Limits) Tables() (names []string) {
+	for _, limit := range l.List() {
+		if limit.Cause != collision {
+			names = append(names, limit.Table.String())
+		}
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
 // Warnings returns a message for each cause, with the first of its columns.
 func (l *Limits) Warnings(shown int) (warnings []string) {
 	columns := map[Cause][]string{}

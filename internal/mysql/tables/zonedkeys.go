@@ -10,10 +10,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 )
 
+// collision changes no value: the load either fails or is exact.
+const collision Cause = "rows that were written in another time zone than the default of the restored cluster may collide in this " +
+	"unique key and fail the restore, because MySQL computes the key again; use the method Physical, or a stored column"
+
 // zonedKeys names the unique keys over expressions that use a TIMESTAMP. Nothing shows the zone of their entries.
 func (t Table) zonedKeys() (limits []Limit) {
-	const collision Cause = "rows that were written in another time zone than the default of the restored cluster may collide in this " +
-		"unique key and fail the restore, because MySQL computes the key again; use the method Physical, or a stored column"
 	stamps, virtual := t.zonedNames()
 	for _, element := range t.Definition.elements {
 		if key, unique := strings.CutPrefix(element, "UNIQUE KEY "); unique {
