@@ -158,12 +158,16 @@ func (m *Manager) clone(order *wire.CloneOrder, id mysqld.Identity) work {
 		if err := restore.DiscardPrevious(m.cfg.Paths); err != nil {
 			return nil, err
 		}
-		scratch, err := m.startScratch(ctx, j)
-		if err != nil {
-			return nil, err
+		// Old data stays until the donor has agreed. Without any, the donor's applier need not wait for the scratch server.
+		var scratch *mysqld.Server
+		if rec, _ := m.store.Get(); !rec.KeepsOldData() {
+			var err error
+			if scratch, err = m.startScratch(ctx, j); err != nil {
+				return nil, err
+			}
 		}
 		if err := m.receiveClone(ctx, j, scratch, order); err != nil {
-			return nil, errors.Join(fmt.Errorf("clone from %s: %w", order.GetDonor(), err), bootstrap.Discard(scratch))
+			return nil, fmt.Errorf("clone from %s: %w", order.GetDonor(), err)
 		}
 		s, err := m.launcher.Start(id)
 		if err != nil {
@@ -191,7 +195,13 @@ func (m *Manager) startScratch(ctx context.Context, j *job) (*mysqld.Server, err
 }
 
 // receiveClone holds a donor lease for the duration of the clone. The clone is aborted if the donor ends the lease.
-func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) error {
+// If scratch is nil, it is started under the lease. It is discarded after a failure.
+func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Server, order *wire.CloneOrder) (err error) {
+	defer func() {
+		if err != nil && scratch != nil {
+			err = errors.Join(err, bootstrap.Discard(scratch))
+		}
+	}()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	lease, err := m.peers.LeaseDonor(ctx, order.GetDonor(), m.cfg.Paths.Cgroup.MemoryLimit())
@@ -202,6 +212,11 @@ func (m *Manager) receiveClone(ctx context.Context, j *job, scratch *mysqld.Serv
 	m.inbox.mu.Lock()
 	m.inbox.refused = refusedClone{}
 	m.inbox.mu.Unlock()
+	if scratch == nil {
+		if scratch, err = m.startScratch(ctx, j); err != nil {
+			return err
+		}
+	}
 	go func() {
 		select {
 		case <-lease.Lost:

@@ -6,7 +6,6 @@ import (
 	"context"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/bootstrap"
-	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -22,8 +21,8 @@ func (m *Manager) prepare(ctx context.Context) {
 	if m.prepared != nil || m.cfg.Instance == naming.Instance(m.cfg.Cluster, 0) {
 		return
 	}
-	if rec, _ := m.store.Get(); rec.Lost != (marker.Lost{}) {
-		return // the old datadir still exists, and saving its errant transactions needs the space
+	if rec, _ := m.store.Get(); rec.KeepsOldData() {
+		return // the volume may be full, and saving errant transactions needs space
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	p := &preparation{cancel: cancel, finished: make(chan struct{})}

@@ -11,11 +11,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 )
 
-// removeLeftovers removes the files of an interrupted job. A datadir with unsaved errant transactions is kept for the
-// next job.
+// removeLeftovers removes the files of an interrupted job. A discarded datadir is kept for the next job.
 func (m *Manager) removeLeftovers() error {
 	err := bootstrap.RemoveLeftovers(m.cfg.Paths)
-	if rec, _ := m.store.Get(); !rec.Initialized && rec.Lost == (marker.Lost{}) {
+	if rec, _ := m.store.Get(); !rec.Initialized && !rec.KeepsOldData() {
 		err = errors.Join(err, staging.Return(m.cfg.Paths.Staging(), m.cfg.Paths.Datadir()), bootstrap.RemoveData(m.cfg.Paths))
 	}
 	return err
@@ -25,17 +24,16 @@ func (m *Manager) removeLeftovers() error {
 // repeated.
 func (m *Manager) removeData() error {
 	rec, _ := m.store.Get()
-	if rec.Lost == (marker.Lost{}) {
-		return bootstrap.RemoveData(m.cfg.Paths)
+	if rec.Lost != (marker.Lost{}) {
+		if err := lostfound.SaveLost(m.cfg.Paths, rec.Lost, m.log); err != nil {
+			return err
+		}
 	}
-	if err := lostfound.SaveLost(m.cfg.Paths, rec.Lost, m.log); err != nil {
-		return err
-	}
-	if err := bootstrap.RemoveData(m.cfg.Paths); err != nil {
+	if err := bootstrap.RemoveData(m.cfg.Paths); err != nil || !rec.KeepsOldData() {
 		return err
 	}
 	return m.store.Update(func(r marker.Record) (marker.Record, error) {
-		r.Lost = marker.Lost{}
+		r.Lost, r.Replaced = marker.Lost{}, false
 		return r, nil
 	})
 }

@@ -4,6 +4,8 @@ package instancetest
 
 import (
 	"context"
+	"os"
+	"path/filepath"
 	"strings"
 	"testing"
 
@@ -156,6 +158,7 @@ func reprovision(w *world) {
 	_, err := w.pool.Clone(w.t.Context(), n.key(), w.cloneOrder("db-0", "another"))
 	w.wantCode(err, "FailedPrecondition")
 	w.shrink("db-2")
+	refusedCloneKeepsFiles(w)
 	if s := w.replace("db-2"); s.GetServer().GetServerUuid() == uuid {
 		w.t.Error("the new incarnation has the old server_uuid (HA rule F6)")
 	}
@@ -166,6 +169,26 @@ func reprovision(w *world) {
 	}
 	w.grow("db-2")
 	w.equal()
+}
+
+func refusedCloneKeepsFiles(w *world) {
+	ctx, cancel := context.WithCancel(w.t.Context())
+	defer cancel()
+	w.startDonating(ctx, "db-1", "db-0")
+	n := w.instances["db-2"]
+	_, err := w.pool.Clone(ctx, n.key(), w.cloneOrder("db-1", n.stored().Incarnation))
+	w.must(err)
+	w.await("db-2", "the donor has refused", func(s *wire.Snapshot) bool {
+		return s.GetState() == wire.State_STATE_EMPTY && strings.Contains(s.GetWhy(), "already the clone donor")
+	})
+	n.kill()
+	n.start()
+	w.awaitEmpty("db-2")
+	if _, err := os.Stat(filepath.Join(n.setup.Paths.Datadir(), database, "ledger.ibd")); err != nil {
+		w.t.Errorf("the data was deleted although the donor refused: %v", err)
+	}
+	cancel()
+	w.await("db-1", "it is no donor", func(s *wire.Snapshot) bool { return !s.GetLending() })
 }
 
 func nodeReset(w *world) {

@@ -118,6 +118,8 @@ type Record struct {
 	Rewind *Rewind `json:"rewind,omitempty"`
 	// Lost is set from the order that replaces a datadir with errant transactions until that datadir is removed.
 	Lost Lost `json:"lost,omitzero"`
+	// Replaced is set from the order that replaces a complete datadir until that datadir is removed.
+	Replaced bool `json:"replaced,omitempty"`
 	// Clean is true from a clean stop of mysqld, followed by a volume sync, until its next start (HA rule M4).
 	Clean bool `json:"clean,omitempty"`
 	// Synced is true if mysqld did not stop cleanly, but all its writes were synced when the pod terminated gracefully. It
@@ -197,11 +199,15 @@ func (r Record) IsSoleMember() bool {
 
 // WithLost returns the record of a datadir that is about to be discarded, with its errant GTID set.
 func (r Record) WithLost(gtid string) Record {
+	r.Replaced = r.Replaced || r.Initialized
 	if r.Initialized && gtid != "" {
 		r.Lost = Lost{GTID: gtid, Name: fmt.Sprintf("%d-%s", r.Order.Epoch, r.Incarnation)}
 	}
 	return r
 }
+
+// KeepsOldData reports whether a discarded datadir may still exist. Release 0.5.0 recorded only Lost.
+func (r Record) KeepsOldData() bool { return r.Replaced || r.Lost != (Lost{}) }
 
 // WithNewData returns the record at the start of Initialize or Clone: the old data is discarded, and the new data is
 // not complete yet.
