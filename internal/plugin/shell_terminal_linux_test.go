@@ -214,14 +214,31 @@ func TestPrintedClientCommandsSendTextUnchanged(t *testing.T) {
 			if match == nil {
 				t.Fatal("found no interactive command")
 			}
-			s.Query(t, people)
-			command := []string{match[1], "-c", match[2] + "mysql --no-defaults --user=root --socket=" + s.Socket}
-			s.typesText(t, startSession(t, func(in *os.File, out io.Writer) ran {
-				if _, err := term.MakeRaw(int(in.Fd())); err != nil { // as kubectl does
-					return ran{err: err}
-				}
-				return ran{err: runInPod(t.Context(), t, mysqld.Bin(t), Process{Command: command, In: in, Out: out})}
-			}), "é😀\tx")
+			s.typesInto(t, match[1], match[2], "é😀\tx")
 		})
 	}
+	t.Run("a plain client in the environment of an instance", func(t *testing.T) {
+		pod, err := os.ReadFile("../cluster/resources/testdata/minimal.golden.yaml")
+		if err != nil {
+			t.Fatal(err)
+		}
+		environment := ""
+		for _, variable := range regexp.MustCompile(`- name: ([A-Z_]+)\s+value: (\S+)`).FindAllStringSubmatch(string(pod), -1) {
+			environment += variable[1] + "=" + variable[2] + " "
+		}
+		s.typesInto(t, "sh", environment, "é😀")
+	})
+}
+
+// typesInto checks the mysql client, as a shell starts it with the given assignments.
+func (s shellServer) typesInto(t *testing.T, shell, environment, text string) {
+	t.Helper()
+	s.Query(t, people)
+	command := []string{shell, "-c", environment + "mysql --no-defaults --user=root --socket=" + s.Socket}
+	s.typesText(t, startSession(t, func(in *os.File, out io.Writer) ran {
+		if _, err := term.MakeRaw(int(in.Fd())); err != nil { // as kubectl does
+			return ran{err: err}
+		}
+		return ran{err: runInPod(t.Context(), t, mysqld.Bin(t), Process{Command: command, In: in, Out: out})}
+	}), text)
 }

@@ -130,6 +130,8 @@ func environment(cluster *mysqlv1.MySQLCluster) []*corev1ac.EnvVarApplyConfigura
 		fieldEnv(naming.EnvPodUID, "metadata.uid"),
 		corev1ac.EnvVar().WithName(naming.EnvCluster).WithValue(cluster.Name),
 		memory,
+		// In the C locale, a mysql client that a user starts with kubectl exec would drop all input outside ASCII.
+		corev1ac.EnvVar().WithName("LANG").WithValue("C.UTF-8"),
 	}
 	if origin := cluster.Status.Origin; origin != nil && origin.ReplacedClusterUID != "" {
 		env = append(env, corev1ac.EnvVar().WithName(naming.EnvRestoreReplaces).WithValue(origin.ReplacedClusterUID))

@@ -53,7 +53,7 @@ spec:
         mysql.keelson.dev/revision: 98db65895b
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4","config":{"a_first":"1","max_connections":"500"}}'
-        mysql.keelson.dev/template-hash: 1c598fe4055d5750
+        mysql.keelson.dev/template-hash: 07f89b9bc3c2e868
         note: mine
       labels:
         app.kubernetes.io/component: database
@@ -105,6 +105,8 @@ spec:
               containerName: mysql
               divisor: "1"
               resource: limits.memory
+        - name: LANG
+          value: C.UTF-8
         - name: TZ
           value: UTC
         image: registry.example/mysql:9.7.4-own

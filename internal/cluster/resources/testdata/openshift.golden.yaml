@@ -53,7 +53,7 @@ spec:
         mysql.keelson.dev/revision: c9a6d85e88
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4"}'
-        mysql.keelson.dev/template-hash: 95bb28aa91d2eb89
+        mysql.keelson.dev/template-hash: cc1f26708baec3b3
       labels:
         app.kubernetes.io/component: database
         app.kubernetes.io/managed-by: keelson-mysql-operator
@@ -94,6 +94,8 @@ spec:
           value: db
         - name: KEELSON_MEMORY_LIMIT
           value: "0"
+        - name: LANG
+          value: C.UTF-8
         image: docker.io/library/mysql:9.7.4
         livenessProbe:
           failureThreshold: 6
