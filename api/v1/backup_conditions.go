@@ -6,7 +6,8 @@ const (
 	// ConditionBackedUp reports whether backups work. It is set on a MySQLCluster with spec.backup and on a
 	// MySQLBackupSchedule.
 	// True: the most recent backup succeeded and is still stored, and the next is not overdue. Reason BackupCompleted.
-	// False: NoBackupYet, BackupFailed, BackupMissing, BackupOverdue, RestartRequired, SecretMissing or InvalidSpec.
+	// False: NoBackupYet, BackupFailed, BackupMissing, BackupOverdue, BackupVolumeDeleted, RestartRequired,
+	// SecretMissing or InvalidSpec.
 	ConditionBackedUp ConditionType = "BackedUp"
 	// ConditionBinlogsArchived reports whether committed transactions reach the storage path.
 	// True: they do. Reason Archiving.
@@ -26,7 +27,7 @@ const (
 	// ConditionBackupSpaceAvailable reports whether the volume of the storage path has room for the next full backup and
 	// the binlogs. It is set once the volume has been measured, and not for object storage.
 	// True: it has. Reason BackupFits.
-	// False: BackupSpaceLow or BackupInodesLow.
+	// False: BackupSpaceLow, BackupInodesLow or RetentionShortened.
 	ConditionBackupSpaceAvailable ConditionType = "BackupSpaceAvailable"
 	// ConditionComplete reports whether a MySQLBackup, MySQLRestore or MySQLTableRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
@@ -34,7 +35,7 @@ const (
 	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec, SnapshotUnsupported).
 	ConditionComplete ConditionType = "Complete"
 	// ConditionExpired reports that the data of a MySQLBackup is no longer stored.
-	// True: RetentionEnded, BackupMissing or SnapshotMissing.
+	// True: RetentionEnded, RetentionShortened, BackupMissing or SnapshotMissing.
 	ConditionExpired ConditionType = "Expired"
 	// ConditionScheduled reports whether a MySQLBackupSchedule will start backups.
 	// True: it will. Reason ScheduleActive.
@@ -71,6 +72,13 @@ const (
 	ReasonBackupSpaceLow Reason = "BackupSpaceLow"
 	// ReasonBackupInodesLow means that the backup volume is running out of inodes. Expand it, or shorten the retention.
 	ReasonBackupInodesLow Reason = "BackupInodesLow"
+	// ReasonRetentionShortened means that the default backup PVC was full and did not grow, so the oldest scheduled
+	// backups were deleted before they expired. Increase spec.backup.volumeSize, lower retentionDays, or use object
+	// storage.
+	ReasonRetentionShortened Reason = "RetentionShortened"
+	// ReasonBackupVolumeDeleted means that the default backup PVC was deleted. It still has the backups, but no new pod
+	// can mount it. To keep them, set persistentVolumeReclaimPolicy: Retain on its PersistentVolume.
+	ReasonBackupVolumeDeleted Reason = "BackupVolumeDeleted"
 	// ReasonBackupOverdue means that a scheduled backup has not completed in time.
 	ReasonBackupOverdue Reason = "BackupOverdue"
 	// ReasonNoBackupYet means that the current data has no completed backup.

@@ -130,7 +130,9 @@ type BackupSpec struct {
 	// +optional
 	StoragePath StoragePath `json:"storagePath,omitempty"`
 
-	// volumeSize is the size of the default PVC. It can be increased. The default is twice storage.size.
+	// volumeSize fixes the size of the default PVC. It can be increased. If it is unset, the PVC starts at twice
+	// storage.size and grows as needed, up to ten times storage.maxSize or else storage.size. When the PVC is full and
+	// does not grow, the oldest scheduled backups are deleted early.
 	// +kubebuilder:validation:XValidation:rule="!string(self).matches('[eE][+-]?[0-9]{3}') && quantity(string(self)).compareTo(quantity('512Mi')) >= 0 && quantity(string(self)).compareTo(quantity('1Pi')) <= 0",message="volumeSize must be between 512Mi and 1Pi, for example 20Gi"
 	// +kubebuilder:validation:XValidation:rule="string(self).matches('[eE][+-]?[0-9]{3}') || quantity(string(self)).compareTo(quantity(string(oldSelf))) >= 0",message="volumeSize cannot be decreased, because a PVC cannot shrink; set storagePath to a smaller PVC instead"
 	// +optional

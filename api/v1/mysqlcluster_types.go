@@ -242,7 +242,8 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Hibernate",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Hibernate bool `json:"hibernate,omitempty"`
 
-	// deletionProtection rejects requests to delete the MySQLCluster.
+	// deletionProtection rejects requests to delete the MySQLCluster, and holds back the deletion of its data PVCs and of
+	// the default backup PVC.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Deletion protection",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:booleanSwitch","urn:alm:descriptor:com.tectonic.ui:advanced"}
 	DeletionProtection bool `json:"deletionProtection,omitempty"`

@@ -745,7 +745,9 @@ spec:
         - urn:alm:descriptor:com.tectonic.ui:select:Retain
         - urn:alm:descriptor:com.tectonic.ui:select:Delete
         - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
-      - description: deletionProtection rejects requests to delete the MySQLCluster.
+      - description: |-
+          deletionProtection rejects requests to delete the MySQLCluster, and holds back the deletion of its data PVCs and of
+          the default backup PVC.
         displayName: Deletion protection
         path: deletionProtection
         x-descriptors:

@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:14dcac5bc0ef2726ccd7e049a45dafee9226370fa35e97f7a6aa40fa02f63c9e
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9ed0ce49efac71dfbf117bd1b3f16cf9ea808af42bfb8a1c496ac893d67e4c41
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -5915,7 +5915,9 @@ properties:
           - urn:alm:descriptor:com.tectonic.ui:select:Retain
           - urn:alm:descriptor:com.tectonic.ui:select:Delete
           - urn:alm:descriptor:com.tectonic.ui:select:BackupThenDelete
-        - description: deletionProtection rejects requests to delete the MySQLCluster.
+        - description: |-
+            deletionProtection rejects requests to delete the MySQLCluster, and holds back the deletion of its data PVCs and of
+            the default backup PVC.
           displayName: Deletion protection
           path: deletionProtection
           x-descriptors:
@@ -6712,7 +6714,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:14dcac5bc0ef2726ccd7e049a45dafee9226370fa35e97f7a6aa40fa02f63c9e
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:9ed0ce49efac71dfbf117bd1b3f16cf9ea808af42bfb8a1c496ac893d67e4c41
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -90,8 +90,8 @@ func (a admissionClient) testExampleManifests(t *testing.T) {
 			wantAnswer(t, a.Create(t.Context(), a.parse(t, document), client.FieldValidation("Strict")), "")
 		}
 	}
-	if got := a.warnings.take(); !strings.Contains(got, "lost with this namespace or Kubernetes cluster") {
-		t.Errorf("got warnings %q, want the one about the default PVC", got)
+	if got := a.warnings.take(); strings.Contains(got, "<name>-backups") {
+		t.Errorf("got warnings %q, want none about the default PVC", got)
 	}
 	a.wantSpec(t, a.object(t, "MySQLCluster", "shop", `replicas: 3, backup: {schedule: "0 2 * * *", retentionDays: 7}`))
 	a.wantSpec(t, a.object(t, "MySQLBackup", "shop-full", `backupType: full, retentionDays: 7, retries: 3, deletionPolicy: Retain`))

@@ -78,6 +78,8 @@ type BackupResult struct {
 	Warnings []string `json:"warnings,omitempty"`
 	// Deleted lists the IDs of the backups that were deleted from the first store.
 	Deleted []string `json:"deleted,omitempty"`
+	// Yielded lists those of them that had not expired, and were deleted because the store was full.
+	Yielded []string `json:"yielded,omitempty"`
 }
 
 // RestoreResult describes verified data.
@@ -148,6 +150,7 @@ func (s Status) shortened(limit int) Status {
 		b := *s.Backup
 		b.GTIDSet = truncate(b.GTIDSet, limit)
 		b.Deleted = b.Deleted[:min(len(b.Deleted), limit/bytesPerItem)]
+		b.Yielded = b.Yielded[:min(len(b.Yielded), limit/bytesPerItem)]
 		if len(b.Warnings) > 0 {
 			b.Warnings = []string{truncate(strings.Join(b.Warnings, "; "), limit)}
 		}

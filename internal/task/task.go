@@ -162,6 +162,10 @@ type Backup struct {
 	// Shortened and HandedOver are those of plan.Retention.
 	Shortened  []string `json:"shortened,omitempty"`
 	HandedOver []string `json:"handedOver,omitempty"`
+	// Yielding are the backups that may be deleted early, in this order, if the first store is full.
+	Yielding []string `json:"yielding,omitempty"`
+	// ExpansionTimeout is how long a full volume is given to grow before that. It is zero if the volume cannot grow.
+	ExpansionTimeout time.Duration `json:"expansionTimeout,omitempty"`
 }
 
 // Restore describes the point to restore. With no field of the target set, it is the latest point.

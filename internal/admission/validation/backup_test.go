@@ -109,7 +109,7 @@ func TestBackupWarningsNameWhatIsLostWithNamespace(t *testing.T) {
 		want string
 	}{
 		{cluster(`backup: {storagePath: s3://abc}`), ""},
-		{cluster(`backup: {volumeSize: 5Gi}`), "<name>-backups, which is lost with this namespace"},
+		{cluster(`backup: {volumeSize: 5Gi}`), ""},
 		{cluster(`deletionPolicy: BackupThenDelete`), "<name>-backups, which is lost with this namespace"},
 		{cluster(`backup: {storagePath: local://other}`), "PVC are lost with this namespace"},
 		{cluster(`backup: {storagePath: s3://abc, volumeSize: 5Gi}`), "volumeSize: has no effect"},

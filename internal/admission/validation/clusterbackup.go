@@ -14,8 +14,8 @@ import (
 )
 
 const (
-	warningDefaultPVC = "spec.backup.storagePath: without it, backups go to the PVC <name>-backups, which is lost with " +
-		"this namespace or Kubernetes cluster; set an s3://, azure:// or gs:// path for disaster recovery"
+	warningFinalBackup = "spec.deletionPolicy: the final backup goes to the PVC <name>-backups, which is lost with this " +
+		"namespace; set spec.backup.storagePath to an s3://, azure:// or gs:// path"
 	warningVolumeSize = "spec.backup.volumeSize: has no effect, because storagePath is not the default PVC"
 	warningAnnotation = "metadata.annotations: backups use the settings in " + naming.AnnotationV1Alpha1Backup +
 		" while spec.backup is not set; remove the annotation to stop them"
@@ -89,7 +89,10 @@ func clusterBackupWarnings(c *mysqlv1.MySQLCluster) []string {
 
 func warnOfStorage(c *mysqlv1.MySQLCluster, storage mysqlv1.StoragePath) []string {
 	if backupspec.SamePath(storage, backupspec.DefaultPath(c.Name)) {
-		return []string{warningDefaultPVC}
+		if c.Spec.DeletionPolicy == mysqlv1.DeletionBackupThenDelete { // That backup is then the only copy.
+			return []string{warningFinalBackup}
+		}
+		return nil
 	}
 	warnings := warnOfPVC("spec.backup.storagePath", storage)
 	location, _ := backupspec.ParseLocation(string(storage))

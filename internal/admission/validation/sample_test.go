@@ -4,32 +4,30 @@ package validation
 
 import (
 	"os"
+	"strings"
 	"testing"
 
-	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
 
-// The sample must run without a bucket, so it cannot avoid the warning about backups on a PVC.
-func TestSampleWarnsOnlyOfBackupPVC(t *testing.T) {
-	text, err := os.ReadFile("../../../config/samples/mysql_v1_mysqlcluster.yaml")
-	if err != nil {
-		t.Fatal(err)
-	}
-	cluster := &mysqlv1.MySQLCluster{}
-	if err := yaml.UnmarshalStrict(text, cluster); err != nil {
-		t.Fatal(err)
-	}
-	if errs := ValidateCreate(cluster); len(errs) > 0 {
-		t.Errorf("the sample is invalid: %v", errs)
-	}
-	if diff := cmp.Diff([]string{warningDefaultPVC}, Warnings(cluster)); diff != "" {
-		t.Errorf("warnings mismatch (-want +got):\n%s", diff)
-	}
-	cluster.Spec.Backup.StoragePath = "s3://backups/prod"
-	if warnings := Warnings(cluster); len(warnings) > 0 {
-		t.Errorf("with a bucket, the sample has the warnings %q", warnings)
+func TestFirstManifestsCauseNoWarning(t *testing.T) {
+	for _, file := range []string{"README.md", "config/samples/mysql_v1_mysqlcluster.yaml"} {
+		content, err := os.ReadFile("../../../" + file)
+		if err != nil {
+			t.Fatal(err)
+		}
+		text := string(content)
+		if _, block, found := strings.Cut(text, "```yaml\n"); found {
+			text, _, _ = strings.Cut(block, "```")
+		}
+		cluster := &mysqlv1.MySQLCluster{}
+		if err := yaml.UnmarshalStrict([]byte(text), cluster); err != nil {
+			t.Fatal(err)
+		}
+		if errs, warnings := ValidateCreate(cluster), Warnings(cluster); len(errs)+len(warnings) > 0 || cluster.Spec.Backup == nil {
+			t.Errorf("%s has the errors %v, the warnings %q and the backup settings %v", file, errs, warnings, cluster.Spec.Backup)
+		}
 	}
 }

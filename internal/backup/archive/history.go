@@ -36,6 +36,8 @@ type historyWatcher struct {
 	probed time.Time
 	// snapshots is the version of the list of VolumeSnapshots at the last read.
 	snapshots string
+	// freeBytes is the most that the volume has had free since it last caused a read.
+	freeBytes int64
 }
 
 func (w *historyWatcher) run(ctx context.Context) {
@@ -64,6 +66,9 @@ func (w *historyWatcher) refresh(ctx context.Context, now time.Time) error {
 	if snapshots := w.repo.SnapshotsVersion(); snapshots != w.snapshots {
 		w.snapshots, w.expires = snapshots, time.Time{}
 	}
+	if w.volumeHasFilled() {
+		w.expires = time.Time{}
+	}
 	if slices.Equal(backups, w.backups) && now.Before(w.expires) {
 		if changed, err := w.probe(ctx, now); err != nil || !changed {
 			return err
@@ -75,6 +80,21 @@ func (w *historyWatcher) refresh(ctx context.Context, now time.Time) error {
 	}
 	w.backups, w.expires, w.probed = backups, now.Add(historyMaxAge), now
 	return nil
+}
+
+// volumeHasFilled is true once for each twentieth of the volume that fills up. Without it, binlogs could take the room
+// for the next backup before the inventory shows them.
+func (w *historyWatcher) volumeHasFilled() bool {
+	const steps = 20
+	v := w.status.report.Status().Volume
+	if v == nil {
+		return false
+	}
+	filled := w.freeBytes-v.FreeBytes > v.Bytes/steps
+	if filled || v.FreeBytes > w.freeBytes {
+		w.freeBytes = v.FreeBytes
+	}
+	return filled
 }
 
 // probe reports whether the store has changed in a way that the list of backups does not show.

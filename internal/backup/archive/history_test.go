@@ -112,3 +112,17 @@ func TestWatcherNoticesASecondWriterAndADeletedTimelineRecord(t *testing.T) {
 		t.Errorf("second writers %v, timelines %v, error %v", got, timelines, err)
 	}
 }
+
+func TestWatcherCountsTheBinlogsThatFillAVolume(t *testing.T) {
+	w := newWatched(t)
+	tail := func(free int64) int64 {
+		w.report.Update(func(s *task.Status) { s.Volume = &task.Volume{Bytes: 100, FreeBytes: free} })
+		must(t, w.refresh(t.Context(), w.now))
+		return w.report.Status().Inventory.TailBytes
+	}
+	before := tail(90)
+	w.delete("uid/binlogs", 2)
+	if same, changed := tail(87), tail(84); before == 0 || same != before || changed == before {
+		t.Errorf("the tail has %d, %d and %d bytes; want a new count only after a twentieth has filled", before, same, changed)
+	}
+}

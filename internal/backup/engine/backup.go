@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
@@ -30,9 +31,10 @@ func (r Runner) backup(ctx context.Context, copies []*repository.Repository) err
 	defer r.Report.Update(func(s *task.Status) { s.Backup = result })
 	retentionErr := r.pruneAll(ctx, copies, result)
 	r.begin(task.StageStarting, 0)
-	manifest, err := r.storeOnce(ctx, copies)
+	room := &roomMaker{Runner: r, repo: copies[0], result: result}
+	manifest, err := r.storeOnce(ctx, room.prepare(ctx, copies))
 	if errors.Is(err, objectstore.ErrFull) {
-		return errors.Join(err, retentionErr, r.deleteUnfinished(ctx, copies))
+		return errors.Join(err, retentionErr, room.failure, r.deleteUnfinished(ctx, copies))
 	} else if err != nil {
 		return err
 	}
@@ -41,9 +43,13 @@ func (r Runner) backup(ctx context.Context, copies []*repository.Repository) err
 	if snapshot := manifest.VolumeSnapshot; snapshot != nil {
 		result.VolumeSnapshot, result.Size = snapshot.Name, cmp.Or(snapshot.Size, result.Size)
 	}
-	if err := r.pruneAll(ctx, copies, result); err != nil {
+	if err := errors.Join(r.pruneAll(ctx, copies, result), room.reserveForArchive(ctx)); err != nil {
 		// The backup exists, and the next one repeats the retention.
 		result.Warnings = append(result.Warnings, err.Error())
+	}
+	if len(result.Yielded) > 0 {
+		result.Warnings = append(result.Warnings, "the backup volume is too small for the retention, so these scheduled "+
+			"backups were deleted early: "+strings.Join(result.Yielded, ", "))
 	}
 	for i, repo := range copies {
 		recoverable, warnings := r.review(ctx, repo)

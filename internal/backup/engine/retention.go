@@ -29,13 +29,7 @@ func (r Runner) pruneAll(ctx context.Context, copies []*repository.Repository, r
 	var failures []error
 	for i, repo := range copies {
 		p := &pruning{repo: repo}
-		err := errPinAdded
-		for attempt := 0; attempt < pruneAttempts && errors.Is(err, errPinAdded); attempt++ {
-			err = p.run(ctx, r.Task)
-		}
-		if err != nil {
-			failures = append(failures, fmt.Errorf("retention in %s failed: %w", repo, err))
-		}
+		failures = append(failures, p.apply(ctx, r.Task))
 		if i == 0 {
 			result.Deleted = append(result.Deleted, p.deleted...)
 		}
@@ -46,9 +40,22 @@ func (r Runner) pruneAll(ctx context.Context, copies []*repository.Repository, r
 // pruning applies retention to one repository. It needs no room in the store.
 type pruning struct {
 	repo *repository.Repository
+	// yield is that of plan.Retention.
+	yield string
 	// pins are those that the decision was made with.
 	pins    plan.Pins
 	deleted []string
+}
+
+func (p *pruning) apply(ctx context.Context, t task.Task) error {
+	err := errPinAdded
+	for attempt := 0; attempt < pruneAttempts && errors.Is(err, errPinAdded); attempt++ {
+		err = p.run(ctx, t)
+	}
+	if err != nil {
+		return fmt.Errorf("retention in %s failed: %w", p.repo, err)
+	}
+	return nil
 }
 
 func (p *pruning) run(ctx context.Context, t task.Task) error {
@@ -64,7 +71,7 @@ func (p *pruning) run(ctx context.Context, t task.Task) error {
 	policy := plan.Retention{
 		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
 		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,
-		Pins: p.pins,
+		Pins: p.pins, Yield: p.yield,
 	}
 	list, err := store.decide(func() ([]plan.Expired, error) {
 		return plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), policy)

@@ -19,6 +19,8 @@ type Inventory struct {
 	Unowned []string `json:"unowned,omitempty"`
 	// Snapshots is true if a backup of the current timeline depends on a VolumeSnapshot.
 	Snapshots bool `json:"snapshots,omitempty"`
+	// TailBytes is the size of the archive after the last full backup. Only another full backup makes it dispensable.
+	TailBytes int64 `json:"tailBytes,omitempty"`
 }
 
 // Covers reports whether the inventory says anything about a backup of the current timeline.
@@ -43,7 +45,7 @@ func (i Inventory) Newest(n int) Inventory {
 
 // TakeInventory describes a directory. Of the other timelines, it needs only the newest backup and the newest run.
 func TakeInventory(current History, others []History, self Writer, now time.Time) Inventory {
-	var inventory Inventory
+	inventory := Inventory{TailBytes: current.tailBytes()}
 	for _, backup := range current.Backups {
 		inventory.Snapshots = inventory.Snapshots || backup.VolumeSnapshot != nil
 		if current.intact(backup) {

@@ -21,6 +21,8 @@ type Retention struct {
 	Keep     int
 	// Shortened are the IDs of backups that have expired although their manifest has a later time.
 	Shortened []string
+	// Yield is the ID of an unexpired backup that may go because the store is full. The window then begins after it.
+	Yield string
 	// HandedOver are timelines whose cluster, according to the user, no longer exists.
 	HandedOver []string
 	Pins       Pins
@@ -40,7 +42,8 @@ type Expired struct {
 // Every other timeline may belong to a cluster that still runs, even if the current one was restored from it.
 //
 // It never deletes the last usable full backup, the parent of a retained backup, what a pin holds, or anything that a
-// restore within the window needs. If it cannot read an earlier timeline, it returns the others with the error.
+// restore within the window needs, unless Yield shortens that. If it cannot read an earlier timeline, it returns the
+// others with the error.
 func ForRetention(store Store, timelines Timelines, current Timeline, policy Retention) ([]Expired, error) {
 	h, err := store.History(current)
 	if err != nil {
@@ -80,6 +83,7 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 		return Expired{}, nil
 	}
 	keep, pins := p.unexpired(h), append(p.Pins.on(h.Timeline.ID, p.Now), p.lostSnapshotPins(h, full)...)
+	delete(keep, p.Yield)
 	// Without an archive, only the newest backup has the latest point. The next incremental backup builds on it too.
 	keep[full[len(full)-1].ID], keep[h.Backups[len(h.Backups)-1].ID] = true, true
 	pins.keep(h, keep)
@@ -87,7 +91,7 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	if p.Window == 0 || len(h.Runs) == 0 {
 		return Expired{Backups: h.allBut(keep)}, nil
 	}
-	base := full[max(0, countUpTo(full, p.Now.Add(-p.Window))-1)]
+	base := full[max(countUpTo(full, p.Now.Add(-p.Window))-1, p.firstAfterYield(h, full, keep))]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)
 	expired := Expired{Backups: h.allBut(keep), Base: base}

@@ -206,3 +206,44 @@ func TestRetentionKeepsWhatARestoreHasPinned(t *testing.T) {
 		t.Error("nothing was deleted after the pins had expired")
 	}
 }
+
+func TestYieldShortensTheWindowOnlyByWhatItDeletes(t *testing.T) {
+	c := newStore().cluster("a", "", gtid.Set{})
+	var full []plan.Manifest
+	for range 4 {
+		full = append(full, c.backup(plan.Physical, week))
+		c.write(2)
+	}
+	yield := func(i int, pins ...plan.Pin) plan.Expired {
+		return c.prune(t, plan.Retention{Window: week, Yield: full[i].ID, Pins: pins})["a"]
+	}
+	wantNothing := func(what string, got plan.Expired) {
+		t.Helper()
+		if len(got.Backups)+len(got.Segments) > 0 {
+			t.Errorf("%s yielded: %+v", what, got)
+		}
+	}
+	wantNothing("the last full backup", yield(3))
+	wantNothing("a pinned backup", yield(1, plan.Pin{Expires: c.now.Add(week), Timelines: []string{"a"}, Backups: []string{full[1].ID}}))
+
+	// The first backup is a user's. It stays restorable by itself.
+	if got := yield(1); !slices.Equal(got.Backups, []string{full[1].ID}) || len(got.Segments) != 2 {
+		t.Errorf("deleted %+v; want the backup and the binlogs before its successor", got)
+	}
+	wantNothing("in the next retention, a backup", c.prune(t, plan.Retention{Window: week})["a"])
+	if from := c.history.Range().From; !from.Equal(full[2].Time) {
+		t.Errorf("the range begins at %s, want %s", from, full[2].Time)
+	}
+	for request, want := range c.restorable(t, week) {
+		c.expect(t, request, want)
+	}
+
+	c.backup(plan.Incremental, week)
+	c.backup(plan.Physical, week)
+	wantNothing("the parent of an incremental backup", yield(3))
+
+	c.restoreInPlace("b").prune(t, plan.Retention{Window: week, Yield: full[2].ID})
+	if slices.ContainsFunc(c.history.Backups, func(b plan.Manifest) bool { return b.ID == full[2].ID }) {
+		t.Error("a backup of a replaced timeline did not yield to the first one of the new timeline")
+	}
+}

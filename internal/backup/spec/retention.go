@@ -25,7 +25,7 @@ func HandedOver(c *mysqlv1.MySQLCluster) []string {
 // Shortened returns the IDs of the backups that have expired because the cluster's retentionDays has been lowered since
 // they took it over. A period that the user set for one backup, and a count, are not affected.
 func (list Backups) Shortened(settings mysqlv1.BackupSpec, now time.Time) []string {
-	start := now.Add(-time.Duration(settings.RetentionDays) * day)
+	start := WindowStart(settings, now)
 	inherited := list.TriggeredBy(naming.TriggerAutomatic, naming.TriggerCluster, naming.TriggerSchedule)
 	var ids []string
 	for _, b := range inherited.InPhase(mysqlv1.OperationCompleted).Where(OwnsData) {

@@ -100,3 +100,26 @@ func TestBackupPathsFollowReplicas(t *testing.T) {
 		t.Error(diff)
 	}
 }
+
+func TestOnlyScheduledBackupsYield(t *testing.T) {
+	const path = "local://shop-backups"
+	backup := func(id, trigger, schedule string) *mysqlv1.MySQLBackup {
+		b := spec.NewBackup("prod", id, "shop", trigger)
+		b.Annotations = map[string]string{naming.AnnotationSchedule: schedule}
+		b.Status = mysqlv1.MySQLBackupStatus{Phase: mysqlv1.OperationCompleted, BackupPath: path, SnapshotID: id + "-" + naming.ShortHash("")}
+		return b
+	}
+	list := spec.Backups{
+		backup("6", naming.TriggerCluster, ""), backup("5", naming.TriggerSchedule, "hourly"), backup("4", naming.TriggerAutomatic, ""),
+		backup("3", naming.TriggerSchedule, "monthly"), backup("2", naming.TriggerFinal, ""), backup("1", "", "hourly"),
+	}
+	for to, want := range map[int]string{0: "46", 1: "456"} {
+		var got string
+		for _, id := range list.Yielding(list[to], path) {
+			got += id[:1]
+		}
+		if got != want {
+			t.Errorf("%s yield to backup %s, want %s", got, list[to].Name, want)
+		}
+	}
+}

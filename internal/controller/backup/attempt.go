@@ -98,7 +98,7 @@ func (r *Reconciler) activeJob(ctx context.Context, backup *mysqlv1.MySQLBackup,
 // finds the Job under the same name.
 func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.MySQLCluster) error {
 	pod, invalidCluster := attemptPod(s.backup, resources.Input{Cluster: cluster, Platform: r.Platform})
-	if err := errors.Join(r.Prepare(ctx, &pod), r.shortenRetention(ctx, s, &pod)); err != nil {
+	if err := errors.Join(r.Prepare(ctx, &pod), r.shortenRetention(ctx, s, &pod), r.allowYield(ctx, s, &pod)); err != nil {
 		return err
 	}
 	job, invalidPod := backuppod.Job(pod)
@@ -170,31 +170,37 @@ func (r *Reconciler) observeAttempt(ctx context.Context, s *state) error {
 		return nil
 	}
 	if result := observed.Status.Backup; result != nil {
-		err = r.expire(ctx, s, result.Deleted)
+		err = r.expire(ctx, s, result)
 	}
 	return errors.Join(err, r.deleteSnapshots(ctx, s, observed))
 }
 
 // expire updates the MySQLBackups whose data retention has deleted. It runs before the result is written to the status,
 // so it is repeated after an error.
-func (r *Reconciler) expire(ctx context.Context, s *state, deleted []string) error {
+func (r *Reconciler) expire(ctx context.Context, s *state, result *task.BackupResult) error {
 	siblings, err := r.siblings(ctx, s.backup)
+	deleted := slices.Concat(result.Deleted, result.Yielded) // Either list may be truncated.
 	for _, other := range siblings {
 		samePath := spec.SamePath(other.Status.BackupPath, s.backup.Status.BackupPath)
 		if samePath && other.UID != s.backup.UID && slices.Contains(deleted, other.Status.SnapshotID) {
-			err = errors.Join(err, r.expireOne(ctx, other, s))
+			err = errors.Join(err, r.expireOne(ctx, other, s, result))
 		}
 	}
 	return err
 }
 
-func (r *Reconciler) expireOne(ctx context.Context, backup *mysqlv1.MySQLBackup, s *state) error {
-	read := backup.DeepCopy()
-	backup.Status.Conditions = kube.SetCondition(backup.Status.Conditions, kube.Condition{
+func (r *Reconciler) expireOne(ctx context.Context, backup *mysqlv1.MySQLBackup, s *state, result *task.BackupResult) error {
+	read, yielded := backup.DeepCopy(), slices.Contains(result.Yielded, backup.Status.SnapshotID)
+	c := kube.Condition{
 		Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonRetentionEnded,
 		Message: fmt.Sprintf("retention deleted the backup from %s", backup.Status.BackupPath),
-	}, backup.Generation, s.now)
-	if err := r.writeStatus(ctx, read, backup); err != nil || backup.Labels[naming.LabelTrigger] == "" {
+	}
+	if yielded {
+		c.Reason = mysqlv1.ReasonRetentionShortened
+		c.Message = fmt.Sprintf("MySQLBackup %s deleted the backup early, because %s had no room", s.backup.Name, backup.Status.BackupPath)
+	}
+	backup.Status.Conditions = kube.SetCondition(backup.Status.Conditions, c, backup.Generation, s.now)
+	if err := r.writeStatus(ctx, read, backup); err != nil || yielded || backup.Labels[naming.LabelTrigger] == "" {
 		return err
 	}
 	_, err := kube.DeleteExact(ctx, r.Client, backup)

@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -275,22 +274,13 @@ func TestDrillsReportTheirResult(t *testing.T) {
 func TestDefaultPVCGrowsButNeverShrinks(t *testing.T) {
 	t.Parallel()
 	e := backedUp(t, mysqlv1.BackupSpec{})
-	e.create(&storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: e.namespace}, Provisioner: "test", AllowVolumeExpansion: new(true),
-	})
-	pvc := get(e, "shop-backups", &corev1.PersistentVolumeClaim{})
-	pvc.Spec.StorageClassName = &e.namespace
-	e.must(e.api.Update(t.Context(), pvc))
-	pvc.Status.Phase = corev1.ClaimBound
-	e.must(e.api.Status().Update(t.Context(), pvc))
+	e.allowExpansion()
+	e.provision()
 	e.editCluster(func(c *mysqlv1.MySQLCluster) { c.Spec.Backup.VolumeSize = new(resource.MustParse("5Gi")) })
-	size := func() string {
-		return get(e, pvc.Name, &corev1.PersistentVolumeClaim{}).Spec.Resources.Requests.Storage().String()
-	}
-	e.eventually(func() bool { e.round(); return size() == "5Gi" })
+	e.eventually(func() bool { e.round(); return e.requested() == "5Gi" })
 	e.editCluster(func(c *mysqlv1.MySQLCluster) { c.Spec.Backup.VolumeSize = nil })
 	e.round()
-	if got := size(); got != "5Gi" {
+	if got := e.requested(); got != "5Gi" {
 		t.Errorf("size = %s", got)
 	}
 }

@@ -131,6 +131,8 @@ func (s *state) fullBackupNeeded() string {
 		return "an ALTER TABLE has numbered existing rows, which the binlogs do not reproduce exactly"
 	case s.storeIsFull():
 		return "the storage path is full, and a backup begins with retention"
+	case s.binlogsCrowdOutBackup():
+		return "binlogs are filling the backup volume, and can be deleted only after another full backup"
 	}
 	return ""
 }

@@ -54,6 +54,9 @@ func (s *state) backedUp() kube.Condition {
 	if reason, message := s.blocked(); message != "" {
 		return isFalse(t, reason, message)
 	}
+	if message := s.pvcDeletion(); message != "" {
+		return isFalse(t, mysqlv1.ReasonBackupVolumeDeleted, message)
+	}
 	last, failed, missing, overdue := s.lastFull(), s.lastFailure(), s.missingFull(), s.overdue()
 	switch {
 	case s.invalidSchedule != nil:

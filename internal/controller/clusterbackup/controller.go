@@ -135,6 +135,9 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 		return fmt.Errorf("list MySQLBackups: %w", err)
 	}
 	s.backups = spec.BackupsOf(&list, s.cluster.Name)
+	if err := r.observePVC(ctx, s); err != nil {
+		return err
+	}
 	if s.cluster.DeletionTimestamp != nil {
 		// The final backup of deletionPolicy BackupThenDelete may be the first to need the PVC.
 		return errors.Join(r.reconcilePVC(ctx, s), r.reportDuringFinalBackup(ctx, s))

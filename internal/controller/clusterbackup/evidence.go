@@ -99,9 +99,10 @@ func (r *Reconciler) reconcileMissing(ctx context.Context, s *state) (err error)
 			err = errors.Join(err, r.deleteExpiredSnapshot(ctx, s, b))
 		}
 	}
-	for _, b := range s.backups {
+	yielded := s.backups.Yielded(s.settings, s.now)
+	for _, b := range s.backups.Where(spec.Expired) {
 		c := spec.Missing(b)
-		due := spec.Expired(b) && (c == nil || s.now.Sub(c.LastTransitionTime.Time) > missingKept)
+		due := !slices.Contains(yielded, b) && (c == nil || s.now.Sub(c.LastTransitionTime.Time) > missingKept)
 		if due && b.Labels[naming.LabelTrigger] != "" && b.DeletionTimestamp == nil {
 			err = errors.Join(err, r.deleteExpired(ctx, s, b))
 		}

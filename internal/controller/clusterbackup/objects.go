@@ -5,25 +5,19 @@ package clusterbackup
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
-	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
-	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 )
 
 // +kubebuilder:rbac:groups="",resources=secrets,verbs=create;get;list;patch;watch
-// +kubebuilder:rbac:groups="",resources=persistentvolumeclaims,verbs=create;get;patch
 // +kubebuilder:rbac:groups=networking.k8s.io,resources=networkpolicies,verbs=create;delete;get;list;patch;watch
 
 // reconcileSecret writes the credentials of backup pods. Every cluster has them, because a MySQLBackup or a restore
@@ -88,60 +82,4 @@ func (r *Reconciler) reconcileNetworkPolicy(ctx context.Context, s *state) error
 func (r *Reconciler) reconcileService(ctx context.Context, s *state) error {
 	_, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Services(), backuppod.Service(s.cluster))
 	return err
-}
-
-// usesDefaultPVC reports whether the cluster's settings or an unfinished backup need the default PVC.
-func (s *state) usesDefaultPVC() bool {
-	var paths []mysqlv1.StoragePath
-	if s.enabled && s.cluster.DeletionTimestamp == nil {
-		paths = append(paths, s.settings.StoragePath)
-	}
-	for _, backup := range s.backups.Unfinished() {
-		paths = append(paths, spec.BackupPaths(backup.Spec, s.settings.StoragePath)...)
-	}
-	return slices.ContainsFunc(paths, func(path mysqlv1.StoragePath) bool {
-		location, err := spec.ParseLocation(string(path))
-		return err == nil && location.Scheme == spec.SchemeLocal && location.Host == naming.BackupPVC(s.cluster.Name)
-	})
-}
-
-// reconcilePVC creates or expands the default PVC. It never deletes it.
-func (r *Reconciler) reconcilePVC(ctx context.Context, s *state) error {
-	if !s.usesDefaultPVC() {
-		return nil
-	}
-	want, live := backuppod.DefaultPVC(s.cluster), &corev1.PersistentVolumeClaim{}
-	var refusal string
-	err := r.Uncached.Get(ctx, client.ObjectKeyFromObject(want), live)
-	if apierrors.IsNotFound(err) {
-		err = r.Client.Create(ctx, want, client.FieldOwner(naming.OwnerBackup), client.DisableReadYourWritesConsistency)
-	} else if err == nil {
-		refusal, err = r.expandPVC(ctx, live, want)
-	}
-	if apierrors.IsForbidden(err) || apierrors.IsInvalid(err) {
-		refusal = err.Error()
-	}
-	if refusal != "" {
-		s.events = append(s.events, events.BackupVolumeFailed(want.Name, refusal))
-	}
-	if err != nil {
-		return fmt.Errorf("reconcile PVC %s: %w", want.Name, err)
-	}
-	return nil
-}
-
-// expandPVC grows a bound PVC that the operator created. A PVC that the user created keeps its size.
-func (r *Reconciler) expandPVC(ctx context.Context, live, want *corev1.PersistentVolumeClaim) (refusal string, err error) {
-	size := want.Spec.Resources.Requests.Storage()
-	if live.Labels[naming.LabelBackupOf] == "" || live.Status.Phase != corev1.ClaimBound ||
-		live.Spec.Resources.Requests.Storage().Cmp(*size) >= 0 {
-		return "", nil
-	}
-	if refusal, err = kube.ExpansionBlocker(ctx, r.Uncached, live); err != nil || refusal != "" {
-		return refusal, err
-	}
-	patch := client.MergeFromWithOptions(live.DeepCopy(), client.MergeFromWithOptimisticLock{})
-	live.Spec.Resources.Requests[corev1.ResourceStorage] = *size
-	// The cache does not select this PVC, so reads of other PVCs must not wait for it to show this write.
-	return "", r.Client.Patch(ctx, live, patch, client.FieldOwner(naming.OwnerBackup), client.DisableReadYourWritesConsistency)
 }

@@ -50,7 +50,7 @@ func TestBackupSpaceIsLowBeforeTheNextBackupFails(t *testing.T) {
 		if got.Reason != test.want || applies != (test.want != "") {
 			t.Errorf("%s: got %+v, %t; want %q", name, got, applies, test.want)
 		}
-		if got.Status == metav1.ConditionFalse && test.volume != nil && !strings.Contains(got.Message, "increase spec.backup.volumeSize") {
+		if got.Status == metav1.ConditionFalse && test.volume != nil && !strings.Contains(got.Message, "lower spec.backup.retentionDays") {
 			t.Errorf("%s: %q has no remedy", name, got.Message)
 		}
 		s.settings.StoragePath = "s3://bucket"

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -56,6 +57,10 @@ type state struct {
 	numbered gtid.Set
 	// yieldsTo is the Job for which the archiver is stopped, or "".
 	yieldsTo string
+
+	// pvc is the default PVC, or nil. pvcRefusal is why it could not be created or expanded in this reconcile.
+	pvc        *corev1.PersistentVolumeClaim
+	pvcRefusal string
 
 	evidence evidence
 	// inspectedVolume is what the last inspection measured, or nil.

@@ -124,12 +124,12 @@ func (s *State) WantedSize(instance string, claim *corev1.PersistentVolumeClaim)
 	if most == nil || reported.GetVolume().GetSizeBytes() > capacity.Value() {
 		return want
 	}
-	return expandedSize(want, reported.GetVolume().GetUsedBytes(), *most)
+	return ExpandedSize(want, reported.GetVolume().GetUsedBytes(), *most)
 }
 
-// expandedSize returns a size with enough room for used, up to most. Each step adds 50%, because some providers allow
+// ExpandedSize returns a size with enough room for used, up to most. Each step adds 50%, because some providers allow
 // only a few expansions a day.
-func expandedSize(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
+func ExpandedSize(size resource.Quantity, used int64, most resource.Quantity) resource.Quantity {
 	for size.Cmp(most) < 0 && used >= size.Value()/100*growAtPercent {
 		size = *resource.NewQuantity(size.Value()/2*3, resource.BinarySI)
 		if size.Cmp(most) > 0 {

@@ -53,7 +53,7 @@ func TestAVolumeGrowsByHalfUpToItsLimit(t *testing.T) {
 		"it was larger before there was one": {"200Gi", 199 * gib, "200Gi"},
 		"usage is unknown":                   {"10Gi", 0, "10Gi"},
 	} {
-		if got := expandedSize(resource.MustParse(c.size), c.used, resource.MustParse("100Gi")); got.Cmp(resource.MustParse(c.want)) != 0 {
+		if got := ExpandedSize(resource.MustParse(c.size), c.used, resource.MustParse("100Gi")); got.Cmp(resource.MustParse(c.want)) != 0 {
 			t.Errorf("%s: %s with %d GiB used becomes %s, want %s", name, c.size, c.used/gib, got.String(), c.want)
 		}
 	}

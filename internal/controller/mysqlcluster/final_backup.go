@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -44,7 +45,7 @@ func (r *Reconciler) reconcileDeletion(ctx context.Context, s *scope) (out kube.
 	if s.awaitsUnfence() {
 		return kube.Wait(kube.DeletionInterval, mysqlv1.ReasonDeleting), false
 	}
-	if err := r.writePVCMetadata(ctx, s); err != nil {
+	if err := errors.Join(r.writePVCMetadata(ctx, s), releaseBackupPVC(ctx, r.Uncached, r.Client, s.cluster)); err != nil {
 		return kube.Retry(err), true
 	}
 	policy := s.cluster.Spec.DeletionPolicy

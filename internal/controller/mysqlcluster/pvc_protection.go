@@ -5,12 +5,14 @@ package mysqlcluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -55,6 +57,21 @@ func (s *scope) withWantedMetadata(name string, claim *corev1.PersistentVolumeCl
 	return want
 }
 
+// releaseBackupPVC removes the finalizer that the backup controller has set. Otherwise it could outlive the cluster.
+func releaseBackupPVC(ctx context.Context, reader client.Reader, writer client.Writer, c *mysqlv1.MySQLCluster) error {
+	pvc, key := &corev1.PersistentVolumeClaim{}, client.ObjectKey{Namespace: c.Namespace, Name: naming.BackupPVC(c.Name)}
+	err := reader.Get(ctx, key, pvc)
+	patch := client.MergeFromWithOptions(pvc.DeepCopy(), client.MergeFromWithOptimisticLock{})
+	if err == nil && controllerutil.RemoveFinalizer(pvc, naming.FinalizerProtection) {
+		// The cache does not select this PVC, so reads of other PVCs must not wait for it to show this write.
+		err = writer.Patch(ctx, pvc, patch, client.FieldOwner(naming.OwnerCluster), client.DisableReadYourWritesConsistency)
+	}
+	if client.IgnoreNotFound(err) != nil {
+		return fmt.Errorf("release PVC %s: %w", key.Name, err)
+	}
+	return nil
+}
+
 // isDispensable reports whether a deleted PVC of a protected cluster may go: the operator deleted it, it never had a
 // volume, or the primary serves from another PVC that stays. The last lets the user re-clone an instance. It does not
 // apply when a namespace is deleted, because all PVCs are terminating by the time that the first pod has stopped.
@@ -95,7 +112,7 @@ func (s *scope) protectionMessage() string {
 	switch {
 	case len(held) > 0:
 		return "spec.deletionProtection holds back the deletion of " + strings.Join(held, ", ") +
-			". To keep the data, set persistentVolumeReclaimPolicy: Retain on their PersistentVolumes. " +
+			". To keep the data, set persistentVolumeReclaimPolicy: Retain on their PersistentVolumes, and on that of a backup PVC. " +
 			"Then set spec.deletionProtection to false to let the deletion proceed"
 	case s.cluster.DeletionTimestamp != nil:
 		return "the MySQLCluster was deleted, and spec.deletionProtection holds that back. Set it to false to let the " +

@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 )
 
 // scaleInPods deletes the pods beyond the StatefulSet's replica count, as its controller would.
@@ -263,8 +264,14 @@ func TestDeletionProtectionHoldsClusterAndPVCsWithoutWebhook(t *testing.T) {
 		!strings.Contains(c.Message, naming.PVC("c-0")) {
 		t.Fatalf("%d PVCs and the message %q, want the PVC held and named", len(e.dataPVCs()), c.Message)
 	}
+	backups := backuppod.DefaultPVC(e.get())
+	backups.Finalizers = []string{naming.FinalizerProtection}
+	e.must(e.api.Create(t.Context(), backups))
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.DeletionProtection = false })
 	e.must(e.reconcile())
+	if e.must(e.api.Get(t.Context(), client.ObjectKeyFromObject(backups), backups)); slices.Contains(backups.Finalizers, naming.FinalizerProtection) {
+		t.Error("the finalizer of the backup PVC outlives the cluster")
+	}
 	if err := e.api.Get(t.Context(), e.key, &mysqlv1.MySQLCluster{}); !apierrors.IsNotFound(err) || len(e.dataPVCs()) != 0 {
 		t.Errorf("the cluster (%v) or %d PVCs remain", err, len(e.dataPVCs()))
 	}

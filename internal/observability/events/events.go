@@ -126,7 +126,7 @@ func PodReplaced(pod, cause string) Event {
 }
 
 // VolumeGrows is recorded when a PVC is expanded beyond storage.size, because it is filling up and storage.maxSize
-// allows it, or to match the other volumes.
+// allows it, or to match the other volumes. It is also recorded when the default backup PVC is expanded.
 func VolumeGrows(claim, from, to string) Event {
 	return normal(ReasonVolumeGrows, "Grow", "Expanding PVC %s from %s to %s", claim, from, to)
 }

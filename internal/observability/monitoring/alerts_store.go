@@ -18,7 +18,7 @@ func (c Cluster) storeAlerts() []Alert {
 			Name: "MySQLBackupVolumeFillsUp", For: "15m", Severity: severityWarning,
 			Expr:        "max(" + c.ofOperator(`mysql_operator_backup_condition{SCOPE,condition="BackupSpaceAvailable",status="False"}`) + ")",
 			Summary:     "The backup volume of " + c.id() + " is running out of space or inodes.",
-			Description: "The next full backup may not fit. The condition BackupSpaceAvailable gives the remedy.",
+			Description: "The next full backup may not fit, or older ones are deleted early. The condition BackupSpaceAvailable gives the remedy.",
 		},
 	}
 }

@@ -601,8 +601,10 @@ spec:
                     anyOf:
                     - type: integer
                     - type: string
-                    description: volumeSize is the size of the default PVC. It can
-                      be increased. The default is twice storage.size.
+                    description: |-
+                      volumeSize fixes the size of the default PVC. It can be increased. If it is unset, the PVC starts at twice
+                      storage.size and grows as needed, up to ten times storage.maxSize or else storage.size. When the PVC is full and
+                      does not grow, the oldest scheduled backups are deleted early.
                     pattern: ^(\+|-)?(([0-9]{1,32}(\.[0-9]{0,32})?)|(\.[0-9]{1,32}))(([KMGTPE]i)|[numkMGTPE]|([eE](\+|-)?[0-9]{1,2}))?$
                     x-kubernetes-int-or-string: true
                     x-kubernetes-validations:
@@ -810,7 +812,9 @@ spec:
                 - BackupThenDelete
                 type: string
               deletionProtection:
-                description: deletionProtection rejects requests to delete the MySQLCluster.
+                description: |-
+                  deletionProtection rejects requests to delete the MySQLCluster, and holds back the deletion of its data PVCs and of
+                  the default backup PVC.
                 type: boolean
               failover:
                 description: failover configures how a failed primary is replaced.

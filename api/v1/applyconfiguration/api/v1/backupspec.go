@@ -28,7 +28,9 @@ type BackupSpecApplyConfiguration struct {
 	// gs://BUCKET/PREFIX, local://PVC/PATH or nfs://SERVER/PATH. The default is the PVC <name>-backups, which the
 	// operator creates and never deletes. That PVC is lost with the namespace.
 	StoragePath *apiv1.StoragePath `json:"storagePath,omitempty"`
-	// volumeSize is the size of the default PVC. It can be increased. The default is twice storage.size.
+	// volumeSize fixes the size of the default PVC. It can be increased. If it is unset, the PVC starts at twice
+	// storage.size and grows as needed, up to ten times storage.maxSize or else storage.size. When the PVC is full and
+	// does not grow, the oldest scheduled backups are deleted early.
 	VolumeSize *resource.Quantity `json:"volumeSize,omitempty"`
 	// method of full backups. The default is Physical.
 	Method *apiv1.BackupMethod `json:"method,omitempty"`

@@ -85,7 +85,8 @@ type MySQLClusterSpecApplyConfiguration struct {
 	Autopilot *AutopilotSpecApplyConfiguration `json:"autopilot,omitempty"`
 	// hibernate stops all instances and keeps their PVCs. Set it to false to start them again.
 	Hibernate *bool `json:"hibernate,omitempty"`
-	// deletionProtection rejects requests to delete the MySQLCluster.
+	// deletionProtection rejects requests to delete the MySQLCluster, and holds back the deletion of its data PVCs and of
+	// the default backup PVC.
 	DeletionProtection *bool `json:"deletionProtection,omitempty"`
 	// deletionPolicy determines what happens to the PVCs and the Secrets <name>-internal and <name>-app when the
 	// MySQLCluster is deleted. Retain (the default) keeps them, and a new MySQLCluster with the same name adopts them.
