@@ -34,7 +34,7 @@ type EnvVar struct {
 	// +required
 	Name string `json:"name,omitempty"`
 
-	// value is used as it is written: $(NAME) is not expanded.
+	// value is used as it is written: $(NAME) is not expanded. A URL with a password needs secretKeyRef.
 	// +kubebuilder:validation:MaxLength=8192
 	// +optional
 	Value string `json:"value,omitempty"`

@@ -183,7 +183,8 @@ const (
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.mode) || !self.mode.startsWith('Verify') || has(self.caSecretRef)",message="VerifyCA and VerifyIdentity require caSecretRef"
 type ExternalTLS struct {
-	// mode defaults to VerifyIdentity if caSecretRef is set, and to Preferred otherwise.
+	// mode defaults to VerifyIdentity if caSecretRef is set, and otherwise to Required; see defaultTLSMode in the status.
+	// Set Disabled or Preferred for a server without TLS.
 	// +optional
 	Mode TLSMode `json:"mode,omitempty"`
 
@@ -198,6 +199,11 @@ type MySQLBackupScheduleStatus struct {
 	// observedGeneration is the generation of the spec that this status describes.
 	// +optional
 	ObservedGeneration int64 `json:"observedGeneration,omitempty"`
+
+	// defaultTLSMode applies to an external server if spec.tls is empty. It is Required. If it is absent, the schedule
+	// is from before release 0.6.0, and has the default Preferred.
+	// +optional
+	DefaultTLSMode TLSMode `json:"defaultTLSMode,omitempty"`
 
 	// lastScheduleTime is the scheduled time of the most recent run.
 	// +optional

@@ -127,6 +127,11 @@ type ImportStatus struct {
 	// +optional
 	Job *ImportJobStatus `json:"job,omitempty"`
 
+	// defaultTLSMode applies if spec.import.source.tls is empty. It is Required. If it is absent, the import is from
+	// before release 0.6.0, and has the default Preferred.
+	// +optional
+	DefaultTLSMode TLSMode `json:"defaultTLSMode,omitempty"`
+
 	// sourceVersion is the MySQL version of the source.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional

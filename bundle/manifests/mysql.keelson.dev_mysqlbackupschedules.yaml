@@ -230,8 +230,9 @@ spec:
                     - name
                     type: object
                   mode:
-                    description: mode defaults to VerifyIdentity if caSecretRef is
-                      set, and to Preferred otherwise.
+                    description: |-
+                      mode defaults to VerifyIdentity if caSecretRef is set, and otherwise to Required; see defaultTLSMode in the status.
+                      Set Disabled or Preferred for a server without TLS.
                     enum:
                     - Disabled
                     - Preferred
@@ -345,6 +346,17 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              defaultTLSMode:
+                description: |-
+                  defaultTLSMode applies to an external server if spec.tls is empty. It is Required. If it is absent, the schedule
+                  is from before release 0.6.0, and has the default Preferred.
+                enum:
+                - Disabled
+                - Preferred
+                - Required
+                - VerifyCA
+                - VerifyIdentity
+                type: string
               lastBackupStatus:
                 description: lastBackupStatus is the phase of the most recent run.
                 enum:

@@ -39,7 +39,7 @@ func (o *newImport) flags() *pflag.FlagSet {
 	flags.StringVar(&o.initDB.Database, "database", "", "The database in the Secret NAME-app. The default is app.")
 	flags.StringVar(&o.initDB.Owner, "owner", "", "The account in the Secret NAME-app. The default is app.")
 	flags.StringArrayVar(&o.config, "config", nil, "A MySQL setting of the new cluster, as KEY=VALUE. Can be repeated.")
-	flags.StringVar(&o.tlsMode, "tls-mode", "", "TLS to the source: Disabled, Preferred, Required, VerifyCA or VerifyIdentity.")
+	flags.StringVar(&o.tlsMode, "tls-mode", "", "TLS to the source: Disabled, Preferred, Required (the default), VerifyCA or VerifyIdentity.")
 	flags.StringVar(&o.caSecret, "ca-secret", "", "The Secret whose key ca.crt holds the CA certificate of the source.")
 	flags.BoolVar(&o.dryRun, "dry-run", false, "Print the manifest instead of creating the cluster.")
 	return flags

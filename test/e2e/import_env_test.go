@@ -60,6 +60,9 @@ func newImport(t *testing.T, source *legacy.Server, name, version string) *liveI
 	c.Spec.Import = &mysqlv1.ImportSpec{Source: mysqlv1.ImportSource{
 		Host: source.Host, Port: int32(source.Port), SecretRef: mysqlv1.ObjectReference{Name: "legacy"},
 	}}
+	if strings.HasPrefix(source.Value(t, "SELECT @@version"), "5.") { // not every build of 5.7 generates a certificate
+		c.Spec.Import.Source.TLS = &mysqlv1.ExternalTLS{Mode: mysqlv1.TLSPreferred}
+	}
 	for secret, data := range map[string]map[string]string{
 		"legacy": {naming.KeySourceUsername: legacy.User, naming.KeySourcePassword: legacy.Password},
 		shopUser: {"username": shopUser, "password": shopPassword, "database": "shop", "port": "3306"},

@@ -171,6 +171,10 @@ func TestImportCheckRefusesBadSources(t *testing.T) {
 	m.begin(t)
 	m.isRefused(t, "newer")
 	check(debian.StartMariaDB(t, source.Host))
+	m.isRefused(t, "set spec.import.source.tls.mode to Disabled") // it has no certificate
+	changeSpec(t, m.c, func(spec *mysqlv1.MySQLClusterSpec) {
+		spec.Import.Source.TLS = &mysqlv1.ExternalTLS{Mode: mysqlv1.TLSPreferred}
+	})
 	m.isRefused(t, "MariaDB")
 	remedy := "DO 0"
 	for _, bad := range badSources {

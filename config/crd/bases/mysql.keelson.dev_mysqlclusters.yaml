@@ -444,7 +444,7 @@ spec:
                               type: object
                             value:
                               description: 'value is used as it is written: $(NAME)
-                                is not expanded.'
+                                is not expanded. A URL with a password needs secretKeyRef.'
                               maxLength: 8192
                               type: string
                           required:
@@ -948,8 +948,9 @@ spec:
                             - name
                             type: object
                           mode:
-                            description: mode defaults to VerifyIdentity if caSecretRef
-                              is set, and to Preferred otherwise.
+                            description: |-
+                              mode defaults to VerifyIdentity if caSecretRef is set, and otherwise to Required; see defaultTLSMode in the status.
+                              Set Disabled or Preferred for a server without TLS.
                             enum:
                             - Disabled
                             - Preferred
@@ -4778,6 +4779,17 @@ spec:
                         maxLength: 32
                         type: string
                     type: object
+                  defaultTLSMode:
+                    description: |-
+                      defaultTLSMode applies if spec.import.source.tls is empty. It is Required. If it is absent, the import is from
+                      before release 0.6.0, and has the default Preferred.
+                    enum:
+                    - Disabled
+                    - Preferred
+                    - Required
+                    - VerifyCA
+                    - VerifyIdentity
+                    type: string
                   job:
                     description: job is the state of the Job that checks or copies
                       the source.

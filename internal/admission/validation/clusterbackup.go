@@ -60,6 +60,20 @@ func validateBackupField(c *mysqlv1.MySQLCluster) field.ErrorList {
 	return ValidateClusterBackup(c)
 }
 
+// validateBackupEnv is not part of ValidateClusterBackup, whose errors stop the backups of an existing cluster.
+func validateBackupEnv(c *mysqlv1.MySQLCluster) (errs field.ErrorList) {
+	if c.Spec.Backup == nil || c.Spec.Backup.Pods == nil {
+		return nil
+	}
+	for _, v := range c.Spec.Backup.Pods.Env {
+		if backupspec.HoldsCredential(v.Name, v.Value) {
+			errs = append(errs, field.Forbidden(field.NewPath("spec", "backup", "pods", "env").Key(v.Name).Child("value"),
+				"everyone who may read this MySQLCluster would see the password in the URL; put the URL into a Secret, and set secretKeyRef"))
+		}
+	}
+	return errs
+}
+
 // ValidateRecovery returns the errors in bootstrap.recovery of a new cluster. The field is immutable, so an update is
 // not checked.
 func ValidateRecovery(c *mysqlv1.MySQLCluster, now time.Time) field.ErrorList {

@@ -42,7 +42,7 @@ func Validate(c *mysqlv1.MySQLCluster) field.ErrorList {
 // ValidateCreate returns the errors in a new cluster.
 func ValidateCreate(c *mysqlv1.MySQLCluster) field.ErrorList {
 	return slices.Concat(validateAdmitted(c), validateBackupField(c), validateVariables(&c.Spec), validateTrackingLabel(c),
-		validateDefaultZone(&c.Spec.MySQL, field.NewPath("spec", "mysql")))
+		validateBackupEnv(c), validateDefaultZone(&c.Spec.MySQL, field.NewPath("spec", "mysql")))
 }
 
 // validateAdmitted applies the rules for every new or changed spec.
@@ -85,6 +85,7 @@ func ValidateUpdate(old, updated *mysqlv1.MySQLCluster) field.ErrorList {
 		validateSettingsChange(old, &updated.Spec.MySQL, field.NewPath("spec", "mysql")),
 		validateAdmitted(updated),
 		Introduced(ValidateClusterBackup(old), validateBackupField(updated)),
+		Introduced(validateBackupEnv(old), validateBackupEnv(updated)),
 		Introduced(validateVariables(&old.Spec), validateVariables(&updated.Spec)),
 		Introduced(validateTrackingLabel(old), validateTrackingLabel(updated)),
 		validateVersionChange(old, updated, field.NewPath("spec")),

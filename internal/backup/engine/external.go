@@ -142,8 +142,11 @@ func (r Runner) inspectExternal(ctx context.Context, as login, manifest *plan.Ma
 	rows, err := r.queryHex(ctx, as,
 		"SELECT HEX(VERSION()); SELECT HEX(SCHEMA_NAME) FROM information_schema.SCHEMATA WHERE SCHEMA_NAME "+userSchemas)
 	if err != nil {
-		if strings.Contains(err.Error(), "ERROR 1045") && strings.HasSuffix(as.password, "\n") {
+		switch {
+		case strings.Contains(err.Error(), "ERROR 1045") && strings.HasSuffix(as.password, "\n"):
 			err = fmt.Errorf("%w; the password in the Secret ends with a newline, which is probably not intended", err)
+		case strings.Contains(err.Error(), "ERROR 2026") && r.Task.External.CAFile == "":
+			err = fmt.Errorf("%w; enable TLS 1.2 or later on the server, or set spec.tls.mode to Disabled to dump it unencrypted", err)
 		}
 		return nil, fmt.Errorf("connect to %s: %w", r.Task.External.Host, err)
 	}

@@ -113,7 +113,7 @@ func (r *Reconciler) startJob(ctx context.Context, s *state, cluster *mysqlv1.My
 	if err := r.DeleteJobs(ctx, pod.Namespace, backuppod.OwnerSelector(s.backup, task.KindBackup), job.Name); err != nil {
 		return err
 	}
-	observed, err := r.Start(ctx, job)
+	observed, err := r.Start(ctx, pod, job)
 	if err != nil {
 		return err
 	}

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/google/go-cmp/cmp"
+	batchv1 "k8s.io/api/batch/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
@@ -124,4 +125,42 @@ func TestScheduleDumpsAnExternalServerWithRetries(t *testing.T) {
 		e.finish(task.Status{Error: "connection refused"})
 	}
 	e.wantSchedule(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupFailed, "connection refused")
+}
+
+// newExternalSchedule creates a schedule of an external server, which the operator has not seen yet.
+func (e *env) newExternalSchedule(tls *mysqlv1.ExternalTLS) {
+	e.s3Secret()
+	e.secret("db-secret", map[string]string{"password": "secret"})
+	e.create(&mysqlv1.MySQLBackupSchedule{ObjectMeta: e.meta("nightly"), Spec: mysqlv1.MySQLBackupScheduleSpec{
+		Schedule: e.clock.Now().UTC().Add(day/2).Format("4 15") + " * * *", DatabaseHost: "legacy", S3Bucket: "bucket", TLS: tls,
+	}})
+}
+
+func (e *env) startDump() *batchv1.Job {
+	e.t.Helper()
+	e.reconcile(e.schedules, "nightly")
+	e.clock.SetTime(e.clock.Now().Add(day))
+	e.reconcile(e.schedules, "nightly")
+	job, _ := e.job()
+	return job
+}
+
+func TestOnlyNewSchedulesNeedTLSByDefault(t *testing.T) {
+	t.Parallel()
+	for _, test := range []struct {
+		tls      *mysqlv1.ExternalTLS
+		existing bool
+		want     string
+	}{{want: "REQUIRED"}, {tls: &mysqlv1.ExternalTLS{Mode: mysqlv1.TLSDisabled}, want: "DISABLED"}, {existing: true, want: "PREFERRED"}} {
+		e := newEnv(t)
+		e.newExternalSchedule(test.tls)
+		if s := e.schedule(); test.existing {
+			s.Status.ObservedGeneration = s.Generation
+			e.must(e.api.Status().Update(t.Context(), s))
+			e.editSchedule(func(s *mysqlv1.MySQLBackupScheduleSpec) { s.Retention = 3 })
+		}
+		if got := e.taskOf(e.startDump().Spec.Template).External.SSLMode; got != test.want {
+			t.Errorf("%+v: the mode is %s", test, got)
+		}
+	}
 }

@@ -128,7 +128,7 @@ func (s *state) reportOverdue() {
 func dumpPod(s *state, platform resources.Platform, slot time.Time, attempt int32) backuppod.Pod {
 	object, given := s.object, s.object.Spec
 	password := ptr.Deref(given.PasswordSecretRef, mysqlv1.SecretKeyReference{})
-	sslMode, caSecret := backuppod.ExternalTLS(given.TLS)
+	sslMode, caSecret := backuppod.ExternalTLS(given.TLS, object.Status.DefaultTLSMode)
 	image := resources.Input{Platform: platform, Cluster: &mysqlv1.MySQLCluster{
 		Spec: mysqlv1.MySQLClusterSpec{Image: given.Image, Version: version.DefaultMySQL},
 	}}.Image()

@@ -50,6 +50,10 @@ func newState(object *mysqlv1.MySQLBackupSchedule, now time.Time) *state {
 		// The first run may have been missed before the operator saw the object.
 		object.Status.NextBackupTime = spec.Time(s.schedule.Next(object.CreationTimestamp.Time))
 	}
+	if object.Status.ObservedGeneration == 0 && object.Spec.DatabaseHost != "" {
+		// A schedule that an earlier release has run may depend on a server without TLS (ADR 0095).
+		object.Status.DefaultTLSMode = mysqlv1.TLSRequired
+	}
 	object.Status.ObservedGeneration = object.Generation
 	return s
 }

@@ -70,7 +70,14 @@ func (r *Reconciler) desiredArchiver(ctx context.Context, s *state) (want *appsv
 			return nil, err
 		}
 	}
-	return backuppod.Archiver(in)
+	pod, err := backuppod.ForArchiver(in)
+	if err == nil {
+		pod.CredentialsVersion, err = r.StoreCredentials(ctx, pod)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return backuppod.Archiver(pod)
 }
 
 func (r *Reconciler) observeArchiver(ctx context.Context, s *state) error {

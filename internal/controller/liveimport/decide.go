@@ -47,7 +47,8 @@ type transition struct {
 // Advance returns the status that follows from the facts.
 func Advance(before *mysqlv1.MySQLCluster, f Facts) mysqlv1.MySQLClusterStatus {
 	c := before.DeepCopy()
-	c.Status.Import = cmp.Or(c.Status.Import, &mysqlv1.ImportStatus{})
+	// An import that an earlier release has begun may depend on a source without TLS (ADR 0095).
+	c.Status.Import = cmp.Or(c.Status.Import, &mysqlv1.ImportStatus{DefaultTLSMode: mysqlv1.TLSRequired})
 	t := transition{Facts: f, cluster: c, status: c.Status.Import, ha: ptr.Deref(c.Status.HA, mysqlv1.HAStatus{})}
 	if c.Spec.Import == nil {
 		t.withoutSource()

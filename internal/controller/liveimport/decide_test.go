@@ -11,9 +11,11 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 )
 
@@ -91,6 +93,24 @@ func TestCopyWaitsForTheCheckThePhaseAndEmptyVolumes(t *testing.T) {
 	if w.Status.Import.Job.Host != "" {
 		t.Error("a lost Job is still offered")
 	}
+}
+
+func TestOnlyNewImportsNeedTLSByDefault(t *testing.T) {
+	w := following(t)
+	expect := func(want string) {
+		t.Helper()
+		w.Status = Advance(w.MySQLCluster, Facts{Now: w.now})
+		for _, kind := range []task.Kind{task.KindImportCheck, task.KindImportCopy, task.KindFeed} {
+			if got := backuppod.ForImport(resources.Input{Cluster: w.MySQLCluster}, "pod", kind).Task.External.SSLMode; got != want {
+				t.Errorf("%s has the mode %s, want %s", kind, got, want)
+			}
+		}
+	}
+	expect("REQUIRED")
+	w.Spec.Import.Source.TLS = &mysqlv1.ExternalTLS{Mode: mysqlv1.TLSDisabled}
+	expect("DISABLED")
+	w.Spec.Import.Source.TLS, w.Status.Import = nil, &mysqlv1.ImportStatus{Step: mysqlv1.ImportFollowing} // of release 0.5.0
+	expect("PREFERRED")
 }
 
 func TestAdoptedDataIsNotReportedAsImported(t *testing.T) {

@@ -102,7 +102,7 @@ func (r *Reconciler) runFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster)
 
 func (r *Reconciler) writeFeed(ctx context.Context, cluster *mysqlv1.MySQLCluster) error {
 	pod := backuppod.ForImport(r.input(cluster), naming.ServiceFeed(cluster.Name), task.KindFeed)
-	if err := errors.Join(r.writeSecret(ctx, cluster), r.Tasks.Prepare(ctx, &pod)); err != nil {
+	if err := errors.Join(r.writeSecret(ctx, cluster), r.Tasks.PrepareAgent(ctx, &pod)); err != nil {
 		return err
 	}
 	deployment, err := backuppod.Feed(pod)

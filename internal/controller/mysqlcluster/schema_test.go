@@ -152,6 +152,8 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 	drill, err := backuppod.ForCluster(in, "drill", task.KindDrill)
 	noError(t, err)
 	drill.Task.Restore = &task.Restore{}
+	archiver, err := backuppod.ForArchiver(in)
+	noError(t, err)
 	out := map[string]string{}
 	for name, output := range map[string]any{
 		"revision":          revision.Of(cluster).Name,
@@ -166,7 +168,7 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"router":            []any{built(router.Deployment(in, "")), router.Autoscaler(cluster)},
 		"lag limit":         clusterstate.MaxLagOf(cluster),
 		"volume size":       s.state().WantedSize("c-0", claim),
-		"archiver":          built(backuppod.Archiver(in)),
+		"archiver":          built(backuppod.Archiver(archiver)),
 		"backup Job":        built(backuppod.Job(drill)),
 		"backup PVC":        backuppod.DefaultPVC(cluster),
 	} {

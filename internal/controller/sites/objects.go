@@ -55,7 +55,7 @@ func (r *Reconciler) writeAgent(ctx context.Context, cluster *mysqlv1.MySQLClust
 		return err // a running agent keeps its settings
 	}
 	pod := backuppod.ForSite(resources.Input{Cluster: cluster, Platform: r.Platform})
-	if err := r.Tasks.Prepare(ctx, &pod); err != nil {
+	if err := r.Tasks.PrepareAgent(ctx, &pod); err != nil {
 		return err
 	}
 	deployment, err := backuppod.SiteAgent(pod)

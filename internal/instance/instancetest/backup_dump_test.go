@@ -102,6 +102,10 @@ func TestLogicalBackupIgnoresTheLimitsOfTheServer(t *testing.T) {
 	if got := dump.tryDump("external"); got.Error != "" {
 		t.Fatal(got.Error)
 	}
+	external.Query(t, "SET GLOBAL tls_version = ''; ALTER INSTANCE RELOAD TLS NO ROLLBACK ON ERROR")
+	if got := dump.tryDump("plaintext").Error; !strings.Contains(got, "set spec.tls.mode to Disabled") {
+		t.Errorf("the dump of a server without TLS ends with %q", got)
+	}
 
 	k.restoreInPlace(task.Restore{})
 	w.admin("db-0").expect("SELECT COUNT(*) FROM app.v", "50000")

@@ -30,6 +30,16 @@ const (
 	KeyBackupPassword = "backup-password"
 )
 
+// SecretEnv returns the name of the Secret from which backup pods take the given environment variables. The name and
+// the UID are those of the Secret's owner.
+func SecretEnv(name, uid string, variables []string) string {
+	return WithSuffix(name, "env-"+ShortHash(uid, strings.Join(variables, ",")))
+}
+
+// AnnotationEnvVersion on the pod of a Deployment is the resourceVersion of its Secret SecretEnv, so that a new
+// password replaces the pod. A hash would let readers of the pod test guesses of the password.
+const AnnotationEnvVersion = Group + "/env-version"
+
 // KeyAgeIdentity is the key of an encryption Secret.
 const KeyAgeIdentity = "identity"
 

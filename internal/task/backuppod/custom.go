@@ -64,12 +64,10 @@ func (l *layout) addEnv(pods *mysqlv1.BackupPods, proxy map[string]string) {
 	}
 	for _, name := range slices.Sorted(maps.Keys(proxy)) {
 		if inherits && !isSet(name) {
-			l.env = append(l.env, envVar(mysqlv1.EnvVar{Name: name, Value: proxy[name]}))
+			l.env = append(l.env, mysqlv1.EnvVar{Name: name, Value: proxy[name]})
 		}
 	}
-	for _, variable := range given {
-		l.env = append(l.env, envVar(variable))
-	}
+	l.env = append(l.env, given...)
 }
 
 func envVar(v mysqlv1.EnvVar) corev1.EnvVar {
@@ -99,6 +97,9 @@ func (p Pod) podMeta(files *layout) metav1.ObjectMeta {
 		if !naming.IsOperatorKey(key) {
 			metav1.SetMetaDataAnnotation(&meta, key, value)
 		}
+	}
+	if p.CredentialsVersion != "" {
+		metav1.SetMetaDataAnnotation(&meta, naming.AnnotationEnvVersion, p.CredentialsVersion)
 	}
 	for key, value := range p.labels() {
 		metav1.SetMetaDataLabel(&meta, key, value)

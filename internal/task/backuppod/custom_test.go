@@ -7,6 +7,7 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	corev1 "k8s.io/api/core/v1"
+	appsv1ac "k8s.io/client-go/applyconfigurations/apps/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
@@ -97,6 +98,26 @@ func TestOperatorsProxyReachesOnlyPodsThatNeedIt(t *testing.T) {
 	}
 }
 
+func archiverOf(p backuppod.Pod) (*appsv1ac.DeploymentApplyConfiguration, error) {
+	archiver, err := backuppod.ForArchiver(resources.Input{Cluster: p.Cluster, Platform: p.Platform})
+	if err != nil {
+		return nil, err
+	}
+	return backuppod.Archiver(archiver)
+}
+
+func TestCredentialsOfADeletionOutliveTheCluster(t *testing.T) {
+	for kind, want := range map[task.Kind]string{task.KindBackup: "MySQLCluster", task.KindDelete: "MySQLBackup"} {
+		p := newPod(t, kind)
+		p.Owner.Kind, p.Paths = "MySQLBackup", []mysqlv1.StoragePath{"s3://one"}
+		p.Platform.Proxy = map[string]string{"HTTPS_PROXY": "token@proxy:3128"}
+		wantSame(t, string(kind), *backuppod.CredentialsSecret(p).OwnerReferences[0].Kind, want)
+		if p.Paths[0] = "local://pvc"; backuppod.CredentialsSecret(p) != nil {
+			t.Errorf("%s: a namespace that needs no proxy gets its password", kind)
+		}
+	}
+}
+
 func TestAutoscalersKeepLongJobsButNotTheArchiver(t *testing.T) {
 	const karpenter, autoscaler = "karpenter.sh/do-not-disrupt", "cluster-autoscaler.kubernetes.io/safe-to-evict"
 	for _, kind := range []task.Kind{task.KindBackup, task.KindRestore, task.KindDrill} {
@@ -106,7 +127,7 @@ func TestAutoscalersKeepLongJobsButNotTheArchiver(t *testing.T) {
 		wantSame(t, string(kind), template.Annotations, map[string]string{karpenter: "true", autoscaler: "false"})
 	}
 	p := newPod(t, task.KindBackup)
-	archiver, err := backuppod.Archiver(resources.Input{Cluster: p.Cluster, Platform: p.Platform})
+	archiver, err := archiverOf(p)
 	if err != nil || archiver.Spec.Template.Annotations[karpenter]+archiver.Spec.Template.Annotations[autoscaler] != "" {
 		t.Errorf("archiver = %+v, %v; want it to be evictable", archiver, err)
 	}

@@ -17,7 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
-// ForImport describes a pod of a cluster's spec.import.
+// ForImport describes a pod of a cluster that has spec.import and status.import.
 func ForImport(in resources.Input, name string, kind task.Kind) Pod {
 	c, from := in.Cluster, in.Cluster.Spec.Import.Source
 	p := Pod{
@@ -25,7 +25,7 @@ func ForImport(in resources.Input, name string, kind task.Kind) Pod {
 		Task:     task.Task{Kind: kind, Import: &task.Import{}, External: &task.External{Host: from.Host, Port: int(cmp.Or(from.Port, naming.PortMySQL))}},
 		External: External{PasswordSecret: from.SecretRef.Name, PasswordKey: naming.KeySourcePassword},
 	}
-	p.Task.External.SSLMode, p.External.CASecret = ExternalTLS(from.TLS)
+	p.Task.External.SSLMode, p.External.CASecret = ExternalTLS(from.TLS, c.Status.Import.DefaultTLSMode)
 	if kind != task.KindFeed { // whose pod would be replaced whenever one of these changes
 		p.Task.Import = &task.Import{
 			Method: string(c.Spec.Import.Method), Threads: int(c.Spec.Import.Threads), VolumeBytes: c.Spec.Storage.Size.Value(),
@@ -37,8 +37,9 @@ func ForImport(in resources.Input, name string, kind task.Kind) Pod {
 }
 
 // ExternalTLS returns the value of --ssl-mode, and the name of the CA's Secret or "". The settings may be nil.
-func ExternalTLS(settings *mysqlv1.ExternalTLS) (mode, caSecret string) {
-	given, standard := ptr.Deref(settings, mysqlv1.ExternalTLS{}), mysqlv1.TLSPreferred
+// recorded is defaultTLSMode of the object's status, which the objects of earlier releases lack (ADR 0095).
+func ExternalTLS(settings *mysqlv1.ExternalTLS, recorded mysqlv1.TLSMode) (mode, caSecret string) {
+	given, standard := ptr.Deref(settings, mysqlv1.ExternalTLS{}), cmp.Or(recorded, mysqlv1.TLSPreferred)
 	if given.CASecretRef != nil {
 		caSecret, standard = given.CASecretRef.Name, mysqlv1.TLSVerifyIdentity
 	}

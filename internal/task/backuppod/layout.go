@@ -57,7 +57,7 @@ type layout struct {
 	mounts  []corev1.VolumeMount
 	secrets []Secret
 	// env follows the variable that holds the task.
-	env []corev1.EnvVar
+	env []mysqlv1.EnvVar
 	// pvcs are the PVCs of local:// paths, without duplicates.
 	pvcs []string
 	// prefix keeps the volumes of a second store apart from those of the first.

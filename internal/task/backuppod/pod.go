@@ -53,6 +53,8 @@ type Pod struct {
 	Labels map[string]string
 	// Snapshots is what the pod knows about VolumeSnapshots when it starts. It is nil for the archiver.
 	Snapshots *task.Snapshots
+	// CredentialsVersion is the resourceVersion of the CredentialsSecret of a Deployment, if it has one.
+	CredentialsVersion string
 	// External is used if Task.External is set.
 	External External
 }
@@ -129,7 +131,10 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 		return corev1.PodTemplateSpec{}, fmt.Errorf("build pod %s: %w", p.Name, err)
 	}
 	main := p.container(naming.ContainerTask)
-	main.Env = append([]corev1.EnvVar{{Name: task.Env, Value: encoded}}, files.env...)
+	main.Env = []corev1.EnvVar{{Name: task.Env, Value: encoded}}
+	for _, variable := range p.withoutCredentials(files.env) {
+		main.Env = append(main.Env, envVar(variable))
+	}
 	main.Ports = []corev1.ContainerPort{{Name: "status", ContainerPort: task.StatusPort, Protocol: corev1.ProtocolTCP}}
 	main.VolumeMounts = files.mounts
 	pod := corev1.PodSpec{

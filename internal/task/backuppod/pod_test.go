@@ -106,7 +106,7 @@ func TestJobMountsEveryStore(t *testing.T) {
 	if got := volumeAt(t, template.Spec, stores[4].CredentialsDir).Secret.SecretName; got != "s3-credentials" {
 		t.Errorf("S3 Secret = %s", got)
 	}
-	archiver, err := backuppod.Archiver(resources.Input{Cluster: p.Cluster})
+	archiver, err := archiverOf(p)
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -123,17 +123,19 @@ func ArchiverSelector(cluster string) map[string]string {
 	return map[string]string{naming.LabelBackupOf: cluster, naming.LabelTask: string(task.KindArchive)}
 }
 
-// Archiver returns the Deployment of a cluster's binlog archiver. The timeline is part of the pod template, so a new
-// timeline replaces the pod. The strategy Recreate keeps two archivers from running during a rollout.
-func Archiver(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
+// ForArchiver describes the binlog archiver of a cluster.
+func ForArchiver(in resources.Input) (Pod, error) {
 	p, err := ForCluster(in, naming.Archiver(in.Cluster.Name), task.KindArchive)
-	if err != nil {
-		return nil, err
-	}
 	if settings, _ := spec.ForCluster(in.Cluster); settings.ArchiveInterval != nil {
 		p.Task.ArchiveInterval = settings.ArchiveInterval.Duration
 	}
-	return p.deployment(ArchiverSelector(in.Cluster.Name))
+	return p, err
+}
+
+// Archiver returns the Deployment for the result of ForArchiver. The timeline is part of the pod template, so a new
+// timeline replaces the pod. The strategy Recreate keeps two archivers from running during a rollout.
+func Archiver(p Pod) (*appsv1ac.DeploymentApplyConfiguration, error) {
+	return p.deployment(ArchiverSelector(p.Cluster.Name))
 }
 
 func (p Pod) deployment(selector map[string]string) (*appsv1ac.DeploymentApplyConfiguration, error) {

@@ -33,10 +33,20 @@ type Runner struct {
 	Fetcher  Fetcher
 }
 
-// Start creates a Job unless it exists. If the API server refuses the Job, for example for a quota or in a terminating
-// namespace, the result is a failed observation and not an error.
-func (r Runner) Start(ctx context.Context, job *batchv1.Job) (Observation, error) {
-	err := client.IgnoreAlreadyExists(r.Client.Create(ctx, job, client.FieldOwner(naming.OwnerBackup)))
+// Start creates the Job of a pod unless it exists. If the API server refuses the Job or its Secret, for example for a
+// quota or in a terminating namespace, the result is a failed observation and not an error.
+func (r Runner) Start(ctx context.Context, pod backuppod.Pod, job *batchv1.Job) (Observation, error) {
+	if _, err := r.StoreCredentials(ctx, pod); err != nil {
+		return started(job, err)
+	}
+	return r.create(ctx, job)
+}
+
+func (r Runner) create(ctx context.Context, job *batchv1.Job) (Observation, error) {
+	return started(job, client.IgnoreAlreadyExists(r.Client.Create(ctx, job, client.FieldOwner(naming.OwnerBackup))))
+}
+
+func started(job *batchv1.Job, err error) (Observation, error) {
 	switch {
 	case apierrors.IsForbidden(err) || apierrors.IsInvalid(err) || apierrors.IsBadRequest(err):
 		return Failed("cannot create Job %s: %v", job.Name, err), nil
@@ -59,7 +69,7 @@ func (r Runner) StartPod(ctx context.Context, pod backuppod.Pod) (Observation, e
 	if err != nil || missing != "" {
 		return Failed("%s", missing), err
 	}
-	return r.Start(ctx, job)
+	return r.Start(ctx, pod, job)
 }
 
 // Prepare completes a pod with what depends on other objects: the size of its work volume, the VolumeSnapshots, and
@@ -71,6 +81,14 @@ func (r Runner) Prepare(ctx context.Context, pod *backuppod.Pod) (err error) {
 		}
 	}
 	return errors.Join(r.sizeWorkVolume(ctx, pod), r.listSnapshots(ctx, pod))
+}
+
+// PrepareAgent is Prepare for the pod of a Deployment. It also writes the Secret that the pod needs.
+func (r Runner) PrepareAgent(ctx context.Context, pod *backuppod.Pod) (err error) {
+	if err = r.Prepare(ctx, pod); err == nil {
+		pod.CredentialsVersion, err = r.StoreCredentials(ctx, *pod)
+	}
+	return err
 }
 
 // sizeWorkVolume sets the InstanceSize of a pod from the PVCs of its cluster.

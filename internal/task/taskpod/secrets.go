@@ -9,12 +9,26 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 )
 
-// +kubebuilder:rbac:groups="",resources=secrets,verbs=get
+// +kubebuilder:rbac:groups="",resources=secrets,verbs=create;get;patch
+
+// StoreCredentials writes the backuppod.CredentialsSecret of a pod, and returns its resourceVersion. That is empty if
+// the pod needs no such Secret.
+func (r Runner) StoreCredentials(ctx context.Context, pod backuppod.Pod) (version string, _ error) {
+	want := backuppod.CredentialsSecret(pod)
+	if want == nil {
+		return "", nil
+	}
+	live, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Secrets(), want)
+	return ptr.Deref(want.ResourceVersion, live.ResourceVersion), err
+}
 
 // MissingSecrets returns a message that names each missing Secret and key, or "" if all exist. The reader must be
 // uncached: the operator's cache does not hold the user's Secrets.

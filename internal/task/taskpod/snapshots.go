@@ -102,7 +102,7 @@ func (r Runner) restart(ctx context.Context, old *batchv1.Job, request task.Snap
 	if err := DeleteJob(ctx, r.Client, old); err != nil {
 		return Observation{}, err
 	}
-	return r.Start(ctx, job)
+	return r.create(ctx, job)
 }
 
 func (r Runner) nextSnapshots(

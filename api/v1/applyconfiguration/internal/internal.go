@@ -759,6 +759,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: cutover
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportCutoverStatus
+    - name: defaultTLSMode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.TLSMode
     - name: job
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.ImportJobStatus
@@ -1101,6 +1104,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: defaultTLSMode
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.TLSMode
     - name: lastBackupStatus
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.OperationPhase

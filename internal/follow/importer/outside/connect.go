@@ -98,6 +98,8 @@ func (s *Server) remedy(err error) string {
 		return "the password in the Secret ends with a newline, which is probably not intended"
 	case tables.IsError(err, accessDenied, hostDenied):
 		return "check the username and the password in the Secret, and that the account accepts the addresses of pods"
+	case errors.Is(err, mysql.ErrNoTLS):
+		return "enable TLS on the source, or set spec.import.source.tls.mode to Disabled to copy its data unencrypted"
 	case tables.IsError(err, tlsRequired), strings.Contains(strings.ToLower(err.Error()), "tls"), strings.Contains(err.Error(), "x509"):
 		return "check spec.import.source.tls; a server without TLS 1.2 needs the mode Disabled"
 	case refused:

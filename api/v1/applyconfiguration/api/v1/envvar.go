@@ -11,7 +11,7 @@ package v1
 type EnvVarApplyConfiguration struct {
 	// name of the variable.
 	Name *string `json:"name,omitempty"`
-	// value is used as it is written: $(NAME) is not expanded.
+	// value is used as it is written: $(NAME) is not expanded. A URL with a password needs secretKeyRef.
 	Value *string `json:"value,omitempty"`
 	// secretKeyRef takes the value from a Secret when a pod starts.
 	SecretKeyRef *SecretKeyReferenceApplyConfiguration `json:"secretKeyRef,omitempty"`

@@ -13,7 +13,8 @@ import (
 //
 // ExternalTLS configures TLS for an external server.
 type ExternalTLSApplyConfiguration struct {
-	// mode defaults to VerifyIdentity if caSecretRef is set, and to Preferred otherwise.
+	// mode defaults to VerifyIdentity if caSecretRef is set, and otherwise to Required; see defaultTLSMode in the status.
+	// Set Disabled or Preferred for a server without TLS.
 	Mode *apiv1.TLSMode `json:"mode,omitempty"`
 	// caSecretRef names a Secret whose key ca.crt holds the CA certificate of the server.
 	CASecretRef *ObjectReferenceApplyConfiguration `json:"caSecretRef,omitempty"`

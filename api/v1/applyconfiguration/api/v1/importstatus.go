@@ -20,6 +20,9 @@ type ImportStatusApplyConfiguration struct {
 	StepTime *metav1.Time `json:"stepTime,omitempty"`
 	// job is the state of the Job that checks or copies the source.
 	Job *ImportJobStatusApplyConfiguration `json:"job,omitempty"`
+	// defaultTLSMode applies if spec.import.source.tls is empty. It is Required. If it is absent, the import is from
+	// before release 0.6.0, and has the default Preferred.
+	DefaultTLSMode *apiv1.TLSMode `json:"defaultTLSMode,omitempty"`
 	// sourceVersion is the MySQL version of the source.
 	SourceVersion *string `json:"sourceVersion,omitempty"`
 	// method is Clone or Logical.
@@ -71,6 +74,14 @@ func (b *ImportStatusApplyConfiguration) WithStepTime(value metav1.Time) *Import
 // If called multiple times, the Job field is set to the value of the last call.
 func (b *ImportStatusApplyConfiguration) WithJob(value *ImportJobStatusApplyConfiguration) *ImportStatusApplyConfiguration {
 	b.Job = value
+	return b
+}
+
+// WithDefaultTLSMode sets the DefaultTLSMode field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DefaultTLSMode field is set to the value of the last call.
+func (b *ImportStatusApplyConfiguration) WithDefaultTLSMode(value apiv1.TLSMode) *ImportStatusApplyConfiguration {
+	b.DefaultTLSMode = &value
 	return b
 }
 

@@ -17,6 +17,9 @@ import (
 type MySQLBackupScheduleStatusApplyConfiguration struct {
 	// observedGeneration is the generation of the spec that this status describes.
 	ObservedGeneration *int64 `json:"observedGeneration,omitempty"`
+	// defaultTLSMode applies to an external server if spec.tls is empty. It is Required. If it is absent, the schedule
+	// is from before release 0.6.0, and has the default Preferred.
+	DefaultTLSMode *apiv1.TLSMode `json:"defaultTLSMode,omitempty"`
 	// lastScheduleTime is the scheduled time of the most recent run.
 	LastScheduleTime *metav1.Time `json:"lastScheduleTime,omitempty"`
 	// lastBackupTime is when the most recent successful backup completed.
@@ -44,6 +47,14 @@ func MySQLBackupScheduleStatus() *MySQLBackupScheduleStatusApplyConfiguration {
 // If called multiple times, the ObservedGeneration field is set to the value of the last call.
 func (b *MySQLBackupScheduleStatusApplyConfiguration) WithObservedGeneration(value int64) *MySQLBackupScheduleStatusApplyConfiguration {
 	b.ObservedGeneration = &value
+	return b
+}
+
+// WithDefaultTLSMode sets the DefaultTLSMode field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DefaultTLSMode field is set to the value of the last call.
+func (b *MySQLBackupScheduleStatusApplyConfiguration) WithDefaultTLSMode(value apiv1.TLSMode) *MySQLBackupScheduleStatusApplyConfiguration {
+	b.DefaultTLSMode = &value
 	return b
 }
 
