@@ -42,6 +42,7 @@ nav:
 - Back up:
   - backup.md
   - restore.md
+  - staging.md
   - import.md
   - sites.md
   - undo.md

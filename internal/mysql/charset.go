@@ -14,6 +14,11 @@ const (
 // charsetTable is the prefix of an empty table whose name records the default character set of the data (ADR 0090).
 const charsetTable = "keelson_charset_"
 
+// BeganBefore060 is an SQL condition that holds if release 0.5.0 or an earlier one created the data. Only the
+// initialization of later releases records DefaultCharset.
+const BeganBefore060 = `NOT EXISTS (SELECT 1 FROM information_schema.TABLES
+	WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '` + charsetTable + DefaultCharset + `')`
+
 func recordCharset(charset string) string {
 	return `CREATE TABLE IF NOT EXISTS mysql.` + charsetTable + charset +
 		` (id INT PRIMARY KEY) ENGINE = InnoDB TABLESPACE = innodb_file_per_table`

@@ -29,7 +29,8 @@ func (w *restoration) lockCopiedAccounts(ctx context.Context, db *sql.DB) error 
 	defer session.Close()
 	locked, err := session.LockCopy(ctx, cmp.Or(w.plan.Backups[0].Owner, w.Task.Cluster.Owner))
 	if len(locked) > 0 && err == nil {
-		w.warn("the data is of another cluster, so the accounts of its MySQLUsers are locked until MySQLUsers of this one claim them: " + someOf(locked))
+		w.warn("the data is of another cluster, so the accounts that may be those of its MySQLUsers are locked until you unlock them, " +
+			"or MySQLUsers of this one claim them: " + someOf(locked))
 	}
 	return err
 }

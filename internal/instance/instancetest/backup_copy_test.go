@@ -49,6 +49,9 @@ func TestPasswordsOfTheSourceDoNotOpenARestoredCopy(t *testing.T) {
 	source.exec("ALTER USER " + owner + " IDENTIFIED BY 'second' RETAIN CURRENT PASSWORD")
 	source.exec("CREATE USER dba IDENTIFIED BY 'by hand'")
 	source.exec("GRANT SELECT ON *.* TO dba")
+	// This is the data of release 0.5.0, and the account of a MySQLUser as it created it.
+	w.must(w.inOneSession("db-0", "SET sql_log_bin = 0", "DROP TABLE mysql.keelson_charset_utf8mb4"))
+	source.exec("CREATE USER unmarked IDENTIFIED BY 'earlier' WITH MAX_USER_CONNECTIONS 0 PASSWORD EXPIRE NEVER ACCOUNT UNLOCK")
 	expect("shop", 0, "old", "current")
 	k := w.volumeTasks()
 	if failure := k.tryDump("dump").Error; failure != "" {
@@ -61,6 +64,7 @@ func TestPasswordsOfTheSourceDoNotOpenARestoredCopy(t *testing.T) {
 		t.Errorf("the warning is %q", got)
 	}
 	expect("shop", locked, "current")
+	expect("unmarked", locked, "earlier")
 	expect(owner, denied, first, "second")
 	expect(owner, 0, "of the copy")
 	expect("dba", 0, "by hand")

@@ -76,23 +76,28 @@ func (s *Session) Lock(ctx context.Context, accounts []Account) error {
 	return nil
 }
 
+// copiedAccounts selects the accounts of MySQLUsers. Release 0.5.0 did not mark them, but gave each PASSWORD EXPIRE
+// NEVER, so in its data every such account may be one. No MySQLUser has a reserved name.
+const copiedAccounts = `SELECT User, Host FROM mysql.user WHERE ` + columnID + ` <> '' OR
+	password_lifetime = 0 AND account_locked = 'N' AND LOWER(User) NOT REGEXP '^(keelson|mysql[.]|root$)' AND ` +
+	mysql.BeganBefore060 + ` ORDER BY User, Host`
+
 // LockCopy prepares the data of another cluster. It locks the accounts of MySQLUsers, and returns them. They and the
 // application's account, owner, also lose their previous password, which would outlast the setting of a new one.
 func (s *Session) LockCopy(ctx context.Context, owner string) (locked []string, _ error) {
-	logins, err := s.readLogins(ctx)
+	rows, err := s.query(ctx, copiedAccounts)
 	if err != nil {
-		return nil, err
+		return nil, fmt.Errorf("read the accounts: %w", err)
 	}
-	for _, l := range logins {
-		account := Account{l.Name, l.Host}
-		statement := "ALTER USER " + account.String() + " DISCARD OLD PASSWORD"
-		switch {
-		case account == Account{owner, "%"}:
-		case l.ID != "":
-			statement, locked = statement+" ACCOUNT LOCK", append(locked, account.String())
-		default:
-			continue
+	application := Account{owner, "%"}
+	statements := []string{"ALTER USER IF EXISTS " + application.String() + " DISCARD OLD PASSWORD"}
+	for _, row := range rows {
+		if account := (Account{row[0], row[1]}); account != application {
+			locked = append(locked, account.String())
+			statements = append(statements, "ALTER USER "+account.String()+" DISCARD OLD PASSWORD ACCOUNT LOCK")
 		}
+	}
+	for _, statement := range statements {
 		if err := s.write(ctx, statement, statement); err != nil {
 			return nil, err
 		}

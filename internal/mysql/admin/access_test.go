@@ -1,0 +1,27 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package admin
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
+)
+
+func TestCopyLocksUnmarkedAccountsOnlyInDataOfEarlierReleases(t *testing.T) {
+	t.Parallel()
+	server, s := openSession(t, "0")
+	expect := func(want string) {
+		t.Helper()
+		locked, err := s.LockCopy(t.Context(), "app")
+		if must(t, err); strings.Join(locked, " ") != want {
+			t.Errorf("locked %q, want %s", locked, want)
+		}
+	}
+	server.Query(t, strings.Join(mysql.RecordGeneration(), ";")+
+		"; CREATE USER dba; CREATE USER unmarked, 'keelson-admin' PASSWORD EXPIRE NEVER; CREATE USER marked"+attributes("id", 0))
+	expect("'marked'@'%'")
+	server.Query(t, "DROP TABLE mysql.keelson_charset_utf8mb4; CREATE USER app PASSWORD EXPIRE NEVER")
+	expect("'marked'@'%' 'unmarked'@'%'")
+}
