@@ -98,6 +98,14 @@ func TestOperatorsProxyReachesOnlyPodsThatNeedIt(t *testing.T) {
 	}
 }
 
+func TestSiteAgentGetsTheProxyForTheOtherSitesBucket(t *testing.T) {
+	p := newPod(t, task.KindSite)
+	p.Platform.Proxy = map[string]string{"HTTPS_PROXY": "http://a"}
+	p.Cluster.Spec.Sites = &mysqlv1.SitesSpec{Peers: []mysqlv1.SitePeer{{Name: "b", Archive: &mysqlv1.SiteArchive{StoragePath: "s3://one"}}}}
+	template, _ := build(t, backuppod.ForSite(resources.Input{Cluster: p.Cluster, Platform: p.Platform}))
+	wantSame(t, "variables", template.Spec.Containers[0].Env[1:], []corev1.EnvVar{{Name: "HTTPS_PROXY", Value: "http://a"}})
+}
+
 func archiverOf(p backuppod.Pod) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	archiver, err := backuppod.ForArchiver(resources.Input{Cluster: p.Cluster, Platform: p.Platform})
 	if err != nil {

@@ -63,7 +63,9 @@ func (l *layout) addSite(p Pod) error {
 	if err := other.addStores([]mysqlv1.StoragePath{peer.Archive.StoragePath}, peer.Archive.StorageAccess); err != nil {
 		return err
 	}
-	other.addEnv(p.customization(), p.Platform.Proxy)
+	if other.addEnv(p.customization(), p.Platform.Proxy); len(other.env) > len(l.env) {
+		l.env = other.env // only the other site's store needs the proxy
+	}
 	if ref := peer.Archive.EncryptionSecretRef; ref != nil {
 		other.task.IdentityFile = other.mountKey("encryption", ref.Name, naming.KeyAgeIdentity)
 	}
