@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
+	"github.com/keelson-dev/mysql-operator/internal/instance/longwrite"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/oversize"
@@ -78,7 +79,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 	sampling, inspecting := sampler.New(paths)
 	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
 	guarding := &component.SharedPool{}   // the guards run only short statements
-	throttling := &component.SharedPool{} // only a primary delays commits, and only a replica lags
+	throttling := &component.SharedPool{} // a primary runs only short statements here, and only a replica lags
 	banning, suspect := oversize.New(paths, guarding.DB)
 	keeper := room.New(paths.Cgroup, guarding.DB)
 	settings := online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit, Room: keeper}
@@ -89,6 +90,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		collector.New(paths),
 		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
+		longwrite.New(throttling.DB),
 		numbering.New(paths),
 		shared.From(online.New(settings)),
 		banning,

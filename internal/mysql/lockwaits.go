@@ -54,3 +54,24 @@ func interruptLockWaits(ctx context.Context, db Querier) {
 		_, _ = db.ExecContext(ctx, fmt.Sprintf("KILL QUERY %d", id))
 	}
 }
+
+// writers selects the clients' statements that setting read-only mode waits for. They hold this lock until they end.
+const writers = `SELECT COALESCE(MAX(t.PROCESSLIST_TIME), 0) FROM performance_schema.metadata_locks l
+	JOIN performance_schema.threads t ON t.THREAD_ID = l.OWNER_THREAD_ID
+	WHERE l.OBJECT_TYPE = 'GLOBAL' AND l.LOCK_TYPE = 'INTENTION_EXCLUSIVE' AND l.LOCK_STATUS = 'GRANTED'
+		AND t.NAME IN ('thread/sql/one_connection', 'thread/sql/event_worker')`
+
+// OldestWrite returns the age of the oldest statement that InterruptingLockWaits would wait for, in whole seconds. It
+// returns 0 for an age below least, and then does not read InnoDB's transactions, which slows a busy server.
+func OldestWrite(ctx context.Context, db *sql.DB, least time.Duration) (age time.Duration, err error) {
+	for _, query := range []string{writers, writers + ` AND t.PROCESSLIST_ID NOT IN (` + lockWaiters + `)`} {
+		var seconds int64
+		if err := db.QueryRowContext(ctx, query).Scan(&seconds); err != nil {
+			return 0, fmt.Errorf("find the oldest write: %w", err)
+		}
+		if age = time.Duration(seconds) * time.Second; age < least {
+			return 0, nil
+		}
+	}
+	return age, nil
+}

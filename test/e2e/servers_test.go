@@ -407,7 +407,7 @@ func stalledEngine(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
 	must(t, <-logged)
 }
 
-// lockedTable verifies that a switchover is aborted if the primary cannot close, and succeeds after the lock is
+// lockedTable verifies that a switchover is refused if the primary could not close, and succeeds after the lock is
 // released.
 func lockedTable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	a.write(t, "CREATE TABLE other (id INT PRIMARY KEY)")
@@ -415,9 +415,16 @@ func lockedTable(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 		_, err := a.sql(t.Context(), naming.ServiceRW(c.Name), "LOCK TABLES other WRITE; "+statement)
 		return err
 	})
-	must(t, env.Promote(t.Context(), c, aReplica(c)))
-	decided(t, c, planner.ReasonSwitchoverGivenUp)
-	becomes(t, c, time.Minute, state{mysqlv1.ConditionAvailable, metav1.ConditionTrue, ""})
+	eventually(t, time.Minute, func() error {
+		if mustLocal(t, c.Namespace, c.Status.HA.Primary, "SELECT id FROM performance_schema.processlist WHERE info = 'SELECT SLEEP(3600)' AND time > 5") == "" {
+			return errors.New("the statement is not long yet")
+		}
+		return nil
+	})
+	if err := env.PromoteOnce(t.Context(), c, aReplica(c)); err == nil || !strings.Contains(err.Error(), "is running a long statement") {
+		t.Errorf("the request was not refused for the statement: %v", err)
+	}
+	decided(t, c, planner.ReasonRequestRefused)
 	end()
 	must(t, env.Promote(t.Context(), c, aReplica(c)))
 	replaced(t, c)

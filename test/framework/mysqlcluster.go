@@ -70,10 +70,11 @@ func Changed(before, now *mysqlv1.MySQLCluster) error {
 // Promote requests a switchover, as `kubectl mysql promote` does. It retries rejected requests, because an instance
 // that has just rejoined may still be lagging.
 func (k *Kubernetes) Promote(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
-	return Poll(ctx, time.Minute, func() error { return k.promoteOnce(ctx, c, instance) })
+	return Poll(ctx, time.Minute, func() error { return k.PromoteOnce(ctx, c, instance) })
 }
 
-func (k *Kubernetes) promoteOnce(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
+// PromoteOnce is Promote without repeating a request that is refused.
+func (k *Kubernetes) PromoteOnce(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 	id := string(uuid.NewUUID())
 	value, err := json.Marshal(mysqlv1.PromoteRequest{ID: id, Object: string(c.UID), Instance: instance})
 	if err != nil {

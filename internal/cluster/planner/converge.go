@@ -126,7 +126,7 @@ func (c *convergence) noteBlockedSwitchover() {
 	targets, enough := autoSwitchoverTargets(c.v, c.report)
 	switch {
 	case enough && len(targets) == 0:
-		c.notef(reason, "%s but remains the primary for now: the replicas have a large apply backlog", whyAutoSwitchover(c.primary))
+		c.notef(reason, "%s but remains the primary for now: %s", whyAutoSwitchover(c.primary), c.v.whyNoTarget(c.report))
 	case !enough:
 		c.notef(reason, "%s but remains the primary: fewer than %d other instances could continue without it", whyAutoSwitchover(c.primary), max(1, c.v.Spec.requiredCopies()))
 	case c.v.inSwitchoverCooldown(c.primary, c.report):

@@ -160,8 +160,8 @@ func eligibleReplicas(v View, primary Report) (fit []Instance, refused map[strin
 func switchoverTargets(v View, primary Report) (targets []Instance, refused map[string]string) {
 	targets, refused = eligibleReplicas(v, primary)
 	targets = slices.DeleteFunc(targets, func(i Instance) bool {
-		if why := v.whyTooSlow(i); why != "" {
-			refused[i.Name] = why
+		if d := v.delayOf(primary, i); d != noDelay {
+			refused[i.Name] = d.refusal(v.HA.Primary, i.Name)
 		}
 		return refused[i.Name] != ""
 	})
@@ -171,17 +171,6 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 			compareBacklogs(a, b), cmp.Compare(a.Ordinal, b.Ordinal))
 	})
 	return targets, refused
-}
-
-// whyTooSlow returns why a replica could not catch up within the switchover timeout, or "" if it could.
-func (v View) whyTooSlow(i Instance) string {
-	switch {
-	case !i.farBehind(v.switchoverLimit()):
-		return ""
-	case i.blocked():
-		return i.Name + " cannot apply its backlog, because a session there holds a lock; find it with kubectl mysql sessions, and end it"
-	}
-	return i.Name + " has a large apply backlog, which clients would have to wait for; let it catch up, or raise spec.switchover.timeout"
 }
 
 // isDonor reports whether the instance is a clone donor. The clone is aborted if the donor becomes the primary.

@@ -276,6 +276,17 @@ type Report struct {
 	CatchUp Known[time.Duration]
 	// Blocked is true if its applier waits for a client's lock. Releases before 0.6.0 never report that.
 	Blocked bool
+	// LongWrite is zero for a replica, and for releases before 0.6.0.
+	LongWrite LongWrite
+}
+
+// LongWrite describes the statements on a primary that a switchover would have to wait for.
+type LongWrite struct {
+	// Running is the age of the oldest one that is running.
+	Running time.Duration
+	// Ended is the duration of one that has recently ended, and Executed a set that contains it.
+	Ended    time.Duration
+	Executed gtid.Set
 }
 
 // HangKind is the symptom of a hang.

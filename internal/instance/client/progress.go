@@ -24,6 +24,7 @@ func encodeState(s *wire.Snapshot) []byte {
 	if s.GetCatchUp() != nil {
 		defer replace(&s.CatchUp, &wire.CatchUp{})()
 	}
+	defer replace(&s.LongWrite, nil)()
 	if server := s.GetServer(); server != nil {
 		defer replace(&server.LagMilliseconds, 0)()
 		defer replace(&server.WaitSessions, 0)()

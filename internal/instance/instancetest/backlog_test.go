@@ -5,6 +5,7 @@ package instancetest
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
@@ -65,3 +66,32 @@ func blockersDoNotPostponeFailover(w *world) {
 }
 
 func isUnblock(o planner.Order) bool { return o.Kind == planner.OrderUnblock }
+
+// longStatementPostponesSwitchover makes an ALTER TABLE long with a reader on each instance, which ends it on demand.
+func longStatementPostponesSwitchover(w *world) {
+	app := w.connect("db-0")
+	app.exec("CREATE TABLE rebuilt (id INT PRIMARY KEY)")
+	w.equal()
+	_, endOnPrimary := app.hold("SELECT * FROM rebuilt")
+	_, endOnReplica := w.connect("db-1").hold("SELECT * FROM rebuilt")
+	done := make(chan error, 1)
+	go func() { done <- app.try("ALTER TABLE rebuilt FORCE") }()
+	answer := func() string {
+		v := w.view()
+		v.Request = planner.Request{ID: "1", Promote: "db-1"}
+		// The replica's own signs of the statement come later, and must not decide here.
+		r, _ := v.Instances[1].Report.Get()
+		r.Blocked = false
+		v.Instances[1].Report = planner.Of(r)
+		return strings.Join(planner.Plan(v).Because, "; ")
+	}
+	w.await("db-0", "the statement is long", func(s *wire.Snapshot) bool { return s.GetLongWrite().GetRunningMilliseconds() >= 4000 })
+	if got := answer(); !strings.Contains(got, "db-0 is running a long statement") {
+		w.t.Errorf("while the statement runs: %s", got)
+	}
+	endOnPrimary()
+	w.must(<-done)
+	w.eventually("the replica is refused", func() bool { return strings.Contains(answer(), "db-1 has yet to apply a long statement") })
+	endOnReplica()
+	w.eventually("the switchover begins", func() bool { return strings.Contains(answer(), "switching over to db-1") })
+}

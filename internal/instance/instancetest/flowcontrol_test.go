@@ -22,6 +22,7 @@ func TestFlowControl(t *testing.T) {
 	runWithOperator(t, []scenario{
 		{"a lagging replica names the cause", lagNamesItsCause},
 		{"sessions that block the appliers do not postpone a failover", blockersDoNotPostponeFailover},
+		{"a long statement postpones a switchover until it is applied", longStatementPostponesSwitchover},
 		{"commits are delayed only while that helps", commitsAreDelayedWhileThatHelps},
 	})
 }

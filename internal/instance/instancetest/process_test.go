@@ -27,6 +27,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/longwrite"
 	"github.com/keelson-dev/mysql-operator/internal/instance/numbering"
 	"github.com/keelson-dev/mysql-operator/internal/instance/online"
 	"github.com/keelson-dev/mysql-operator/internal/instance/oversize"
@@ -119,6 +120,7 @@ func runManager(file string) error {
 		catchup.New(throttling.DB),
 		collector.New(cfg.Paths),
 		throttling.From(flowcontrol.New(cfg.Paths)),
+		longwrite.New(throttling.DB),
 		numbering.New(cfg.Paths),
 		banning,
 		guarding.From(pressure.New(cfg.Paths, suspect)),

@@ -42,6 +42,8 @@ type Reports struct {
 	NoRoomToApply string
 	// Numbered is wire.Snapshot.Numbered.
 	Numbered string
+	// LongWrite is wire.Snapshot.LongWrite.
+	LongWrite *wire.LongWrite
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -83,7 +85,7 @@ func (h *Hub) Reports() Reports {
 
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
-	s.Numbered = h.reports.Numbered
+	s.Numbered, s.LongWrite = h.reports.Numbered, h.reports.LongWrite
 	if s.GetServer() != nil {
 		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp || time.Now().Before(h.reports.ResizingUntil)
 	}

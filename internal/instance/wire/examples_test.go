@@ -115,6 +115,7 @@ func examples() map[string]proto.Message {
 		"behind":     &wire.AskReply{Instance: "db-1", CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 1000, ApplierStopped: true}},
 		"suspect":    &wire.SuspectRequest{StatementBytes: 15 << 20},
 		"blocked":    &wire.Snapshot{Instance: "db-1", CatchUp: &wire.CatchUp{Blocked: true}},
+		"long-write": &wire.Snapshot{Instance: "db-0", LongWrite: &wire.LongWrite{RunningMilliseconds: 3000, EndedMilliseconds: 9000, Executed: uuid0 + ":1-7"}},
 		"set-bound":  &wire.SetBoundRequest{Milliseconds: 2000},
 		"ask":        &wire.AskRequest{Instance: "db-0"},
 		"ask-reply":  &wire.AskReply{Instance: "db-1", Marker: markerOfReplica(), Gtid: &wire.GTIDs{Executed: uuid0 + ":1-7"}, SourceUuid: uuid0, Locked: []string{"keelson_repl_2"}},

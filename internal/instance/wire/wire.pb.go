@@ -1182,7 +1182,8 @@ type Snapshot struct {
 	WantsPing bool `protobuf:"varint,97,opt,name=wants_ping,json=wantsPing,proto3" json:"wants_ping,omitempty"`
 	// numbered is a GTID set with each server's last statement that gave AUTO_INCREMENT values to existing rows. A replay
 	// of such a statement may give them others. Releases before 0.6.0 do not send it.
-	Numbered      string `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
+	Numbered      string     `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
+	LongWrite     *LongWrite `protobuf:"bytes,80,opt,name=long_write,json=longWrite,proto3" json:"long_write,omitempty"` // only on a primary; releases before 0.6.0 do not send it
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1476,6 +1477,13 @@ func (x *Snapshot) GetNumbered() string {
 	return ""
 }
 
+func (x *Snapshot) GetLongWrite() *LongWrite {
+	if x != nil {
+		return x.LongWrite
+	}
+	return nil
+}
+
 // CatchUp estimates how long the instance needs to apply what it has received.
 type CatchUp struct {
 	state               protoimpl.MessageState `protogen:"open.v1"`
@@ -1575,6 +1583,67 @@ func (x *CatchUp) GetBlocked() bool {
 	return false
 }
 
+// LongWrite describes the statements on a primary that a switchover would have to wait for.
+type LongWrite struct {
+	state               protoimpl.MessageState `protogen:"open.v1"`
+	RunningMilliseconds int64                  `protobuf:"varint,1,opt,name=running_milliseconds,json=runningMilliseconds,proto3" json:"running_milliseconds,omitempty"` // the age of the oldest one that is running
+	EndedMilliseconds   int64                  `protobuf:"varint,2,opt,name=ended_milliseconds,json=endedMilliseconds,proto3" json:"ended_milliseconds,omitempty"`       // the duration of one that has recently ended
+	Executed            string                 `protobuf:"bytes,3,opt,name=executed,proto3" json:"executed,omitempty"`                                                   // gtid_executed after that one had ended
+	unknownFields       protoimpl.UnknownFields
+	sizeCache           protoimpl.SizeCache
+}
+
+func (x *LongWrite) Reset() {
+	*x = LongWrite{}
+	mi := &file_wire_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *LongWrite) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*LongWrite) ProtoMessage() {}
+
+func (x *LongWrite) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use LongWrite.ProtoReflect.Descriptor instead.
+func (*LongWrite) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *LongWrite) GetRunningMilliseconds() int64 {
+	if x != nil {
+		return x.RunningMilliseconds
+	}
+	return 0
+}
+
+func (x *LongWrite) GetEndedMilliseconds() int64 {
+	if x != nil {
+		return x.EndedMilliseconds
+	}
+	return 0
+}
+
+func (x *LongWrite) GetExecuted() string {
+	if x != nil {
+		return x.Executed
+	}
+	return ""
+}
+
 // ServerCertificate is an instance's use of the certificate from spec.tls.secretRef.
 type ServerCertificate struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1587,7 +1656,7 @@ type ServerCertificate struct {
 
 func (x *ServerCertificate) Reset() {
 	*x = ServerCertificate{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1599,7 +1668,7 @@ func (x *ServerCertificate) String() string {
 func (*ServerCertificate) ProtoMessage() {}
 
 func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1612,7 +1681,7 @@ func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerCertificate.ProtoReflect.Descriptor instead.
 func (*ServerCertificate) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *ServerCertificate) GetRevision() string {
@@ -1647,7 +1716,7 @@ type Drift struct {
 
 func (x *Drift) Reset() {
 	*x = Drift{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1659,7 +1728,7 @@ func (x *Drift) String() string {
 func (*Drift) ProtoMessage() {}
 
 func (x *Drift) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1672,7 +1741,7 @@ func (x *Drift) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drift.ProtoReflect.Descriptor instead.
 func (*Drift) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *Drift) GetRevertedAtMilliseconds() int64 {
@@ -1701,7 +1770,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1713,7 +1782,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1726,7 +1795,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1763,7 +1832,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1775,7 +1844,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1788,7 +1857,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1856,7 +1925,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1868,7 +1937,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1881,7 +1950,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -2050,7 +2119,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2062,7 +2131,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2075,7 +2144,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -2156,7 +2225,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2168,7 +2237,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2181,7 +2250,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Server) GetStartId() string {
@@ -2413,7 +2482,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2425,7 +2494,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2438,7 +2507,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *Feed) GetReceiver() ReceiverState {
@@ -2474,7 +2543,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2486,7 +2555,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2499,7 +2568,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2528,7 +2597,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2540,7 +2609,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2553,7 +2622,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2595,7 +2664,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2607,7 +2676,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2620,7 +2689,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2663,7 +2732,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2675,7 +2744,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2688,7 +2757,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2781,7 +2850,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2793,7 +2862,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2806,7 +2875,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2841,7 +2910,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2853,7 +2922,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2866,7 +2935,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2893,7 +2962,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2905,7 +2974,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2918,7 +2987,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -2943,7 +3012,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2955,7 +3024,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2968,7 +3037,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -3049,7 +3118,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xd4\v\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x8f\f\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -3090,7 +3159,9 @@ const file_wire_proto_rawDesc = "" +
 	"\x12clone_lacks_memory\x188 \x01(\bR\x10cloneLacksMemory\x12\x1d\n" +
 	"\n" +
 	"wants_ping\x18a \x01(\bR\twantsPing\x12\x1a\n" +
-	"\bnumbered\x18F \x01(\tR\bnumberedB\t\n" +
+	"\bnumbered\x18F \x01(\tR\bnumbered\x129\n" +
+	"\n" +
+	"long_write\x18P \x01(\v2\x1a.keelson.wire.v1.LongWriteR\tlongWriteB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\x80\x02\n" +
 	"\aCatchUp\x12\"\n" +
@@ -3100,7 +3171,11 @@ const file_wire_proto_rawDesc = "" +
 	"\x0fapplier_stopped\x18\x04 \x01(\bR\x0eapplierStopped\x12\x14\n" +
 	"\x05cause\x18\x05 \x01(\tR\x05cause\x121\n" +
 	"\x14earlier_milliseconds\x18\x06 \x01(\x03R\x13earlierMilliseconds\x12\x18\n" +
-	"\ablocked\x18\a \x01(\bR\ablocked\"k\n" +
+	"\ablocked\x18\a \x01(\bR\ablocked\"\x89\x01\n" +
+	"\tLongWrite\x121\n" +
+	"\x14running_milliseconds\x18\x01 \x01(\x03R\x13runningMilliseconds\x12-\n" +
+	"\x12ended_milliseconds\x18\x02 \x01(\x03R\x11endedMilliseconds\x12\x1a\n" +
+	"\bexecuted\x18\x03 \x01(\tR\bexecuted\"k\n" +
 	"\x11ServerCertificate\x12\x1a\n" +
 	"\brevision\x18\x01 \x01(\tR\brevision\x12 \n" +
 	"\vfingerprint\x18\x02 \x01(\tR\vfingerprint\x12\x18\n" +
@@ -3287,7 +3362,7 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 32)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
 var file_wire_proto_goTypes = []any{
 	(Role)(0),                  // 0: keelson.wire.v1.Role
 	(State)(0),                 // 1: keelson.wire.v1.State
@@ -3307,28 +3382,29 @@ var file_wire_proto_goTypes = []any{
 	(*RewindOrder)(nil),        // 15: keelson.wire.v1.RewindOrder
 	(*Snapshot)(nil),           // 16: keelson.wire.v1.Snapshot
 	(*CatchUp)(nil),            // 17: keelson.wire.v1.CatchUp
-	(*ServerCertificate)(nil),  // 18: keelson.wire.v1.ServerCertificate
-	(*Drift)(nil),              // 19: keelson.wire.v1.Drift
-	(*Volume)(nil),             // 20: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 21: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 22: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 23: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 24: keelson.wire.v1.Server
-	(*Feed)(nil),               // 25: keelson.wire.v1.Feed
-	(*Hearsay)(nil),            // 26: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 27: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 28: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 29: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 30: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 31: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 32: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 33: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 34: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 35: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(*LongWrite)(nil),          // 18: keelson.wire.v1.LongWrite
+	(*ServerCertificate)(nil),  // 19: keelson.wire.v1.ServerCertificate
+	(*Drift)(nil),              // 20: keelson.wire.v1.Drift
+	(*Volume)(nil),             // 21: keelson.wire.v1.Volume
+	(*Hang)(nil),               // 22: keelson.wire.v1.Hang
+	(*Marker)(nil),             // 23: keelson.wire.v1.Marker
+	(*GTIDs)(nil),              // 24: keelson.wire.v1.GTIDs
+	(*Server)(nil),             // 25: keelson.wire.v1.Server
+	(*Feed)(nil),               // 26: keelson.wire.v1.Feed
+	(*Hearsay)(nil),            // 27: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),      // 28: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),         // 29: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),           // 30: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),   // 31: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),     // 32: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil), // 33: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),   // 34: keelson.wire.v1.CommitEmptyReply
+	nil,                        // 35: keelson.wire.v1.Order.AddressesEntry
+	nil,                        // 36: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
 	5,  // 0: keelson.wire.v1.WatchRequest.failover:type_name -> keelson.wire.v1.Failover
-	34, // 1: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	35, // 1: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	16, // 2: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	8,  // 3: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	12, // 4: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -3340,50 +3416,51 @@ var file_wire_proto_depIdxs = []int32{
 	10, // 10: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
 	8,  // 11: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
 	1,  // 12: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	22, // 13: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	23, // 14: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	24, // 15: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	27, // 16: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	21, // 17: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	20, // 18: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	19, // 19: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
-	18, // 20: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
+	23, // 13: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	24, // 14: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	25, // 15: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	28, // 16: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	22, // 17: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	21, // 18: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	20, // 19: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	19, // 20: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
 	17, // 21: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
-	2,  // 22: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 23: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	10, // 24: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	10, // 25: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	26, // 26: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 27: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	25, // 28: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
-	3,  // 29: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
-	22, // 30: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	23, // 31: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	17, // 32: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
-	35, // 33: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 34: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	6,  // 35: keelson.wire.v1.Instance.Ping:input_type -> keelson.wire.v1.PingRequest
-	11, // 36: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	13, // 37: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	14, // 38: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	15, // 39: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	28, // 40: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	30, // 41: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	32, // 42: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	16, // 43: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	7,  // 44: keelson.wire.v1.Instance.Ping:output_type -> keelson.wire.v1.PingReply
-	9,  // 45: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	9,  // 46: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	9,  // 47: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	9,  // 48: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	29, // 49: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	31, // 50: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	33, // 51: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	43, // [43:52] is the sub-list for method output_type
-	34, // [34:43] is the sub-list for method input_type
-	34, // [34:34] is the sub-list for extension type_name
-	34, // [34:34] is the sub-list for extension extendee
-	0,  // [0:34] is the sub-list for field type_name
+	18, // 22: keelson.wire.v1.Snapshot.long_write:type_name -> keelson.wire.v1.LongWrite
+	2,  // 23: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 24: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	10, // 25: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	10, // 26: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	27, // 27: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 28: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	26, // 29: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
+	3,  // 30: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
+	23, // 31: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	24, // 32: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	17, // 33: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
+	36, // 34: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 35: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	6,  // 36: keelson.wire.v1.Instance.Ping:input_type -> keelson.wire.v1.PingRequest
+	11, // 37: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	13, // 38: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	14, // 39: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	15, // 40: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	29, // 41: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	31, // 42: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	33, // 43: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	16, // 44: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	7,  // 45: keelson.wire.v1.Instance.Ping:output_type -> keelson.wire.v1.PingReply
+	9,  // 46: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	9,  // 47: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	9,  // 48: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	9,  // 49: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	30, // 50: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	32, // 51: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	34, // 52: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	44, // [44:53] is the sub-list for method output_type
+	35, // [35:44] is the sub-list for method input_type
+	35, // [35:35] is the sub-list for extension type_name
+	35, // [35:35] is the sub-list for extension extendee
+	0,  // [0:35] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3398,7 +3475,7 @@ func file_wire_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   32,
+			NumMessages:   33,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -62,6 +62,7 @@ func commands() map[string]func(*script, []string) error {
 		"load-pool":    (*script).loadPool,                           // load-pool c-1 20s: time to load the buffer pool after a start
 		"long-backup":  forEachInstance((*Instance).beginLongBackup), // the donor runs low on space
 		"end-backup":   forEachInstance((*Instance).endBackup),
+		"rebuild":      (*script).rebuild,                        // rebuild c-0 30s: a long statement on the primary
 		"reader":       forEachInstance((*Instance).beginReader), // an idle transaction blocks the applier
 		"no-estimate":  forEachInstance(func(i *Instance) { i.NoEstimate = true }),
 
@@ -177,6 +178,16 @@ func (s *script) lag(args []string) error {
 	if err == nil {
 		i.Behind, err = duration(strings.Join(by, " "))
 	}
+	return err
+}
+
+func (s *script) rebuild(args []string) error {
+	i, rest, err := s.firstInstance(args)
+	if err != nil {
+		return err
+	}
+	takes, err := duration(strings.Join(rest, " "))
+	i.rebuild(takes)
 	return err
 }
 

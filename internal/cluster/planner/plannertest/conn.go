@@ -147,7 +147,8 @@ func (s *server) apply() {
 	}
 	s.applying = true
 	upTo := len(d.log)
-	takes := s.i.Behind + s.w.between(time.Millisecond, 50*time.Millisecond)
+	s.appliesLong = s.longStatements()
+	takes := s.i.Behind + s.appliesLong + s.w.between(time.Millisecond, 50*time.Millisecond)
 	s.appliesAt, s.appliesUpTo = s.w.now+takes, upTo
 	s.later(takes, func() {
 		s.applying = false
@@ -177,8 +178,8 @@ func (i *Instance) endReader() {
 	}
 }
 
-// catchUp returns the time until everything received is applied. Like the real estimate, it takes a blocked applier for
-// one that is halfway through a long transaction.
+// catchUp returns the time until everything received is applied. Like the real estimate, it assumes that a long
+// statement or a wait for a lock is half over.
 func (s *server) catchUp() (left time.Duration) {
 	if s.isPrimary || !s.waits() {
 		return 0
@@ -188,6 +189,11 @@ func (s *server) catchUp() (left time.Duration) {
 	}
 	if s.applying {
 		left = max(0, s.appliesAt-s.w.now)
+		if left < s.appliesLong {
+			left = s.appliesLong - left
+		} else {
+			left -= s.appliesLong
+		}
 	}
 	if !s.applying || s.appliesUpTo < len(s.i.disk.log) {
 		left += s.i.Behind

@@ -20,6 +20,8 @@ type transaction struct {
 	// (HA rule B1).
 	aclStatement bool
 	client       *client
+	// takes is how long a long statement ran on the primary. Each replica needs as long.
+	takes time.Duration
 }
 
 // counters is a GTID set that holds the numbers 1 to n of each source. That is sufficient, because a source's

@@ -58,6 +58,7 @@ func (i *Instance) Report() planner.Report {
 		r.Server = planner.Of(s.report())
 		if !i.NoEstimate {
 			r.CatchUp, r.Blocked = planner.Of(s.catchUp()), s.blockedAt > 0
+			r.LongWrite = s.longWrite()
 		}
 		r.Ready = m.Role == planner.RoleReplica || s.open
 	}
@@ -108,7 +109,7 @@ func (s *server) report() planner.Server {
 		SourceEnabled: s.count > 0, WaitFor: s.count, Open: s.open, OldestWait: s.oldestWait(),
 		ReplicaEnabled: m.Role == planner.RoleReplica && m.Acking, NeedsClone: s.needsClone,
 		ApplierRunning: !s.isPrimary && d.applierError == "" && s.i.recipients == 0, ApplierError: d.applierError,
-		Closed: !s.open && !s.commitWaits(), LoadingBufferPool: s.w.now-s.since < s.i.PoolLoad,
+		Closed: !s.open && !s.commitWaits() && s.rebuildsSince == 0, LoadingBufferPool: s.w.now-s.since < s.i.PoolLoad,
 	}
 	switch {
 	case s.isPrimary:

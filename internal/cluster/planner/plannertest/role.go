@@ -10,6 +10,9 @@ import (
 )
 
 func (s *server) roleStep(m *planner.Marker) time.Duration {
+	if !m.Open && !m.Drain {
+		s.rebuildsSince = 0
+	}
 	if m.Role == planner.RolePrimary {
 		return s.primaryStep(m)
 	}

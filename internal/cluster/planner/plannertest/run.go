@@ -119,6 +119,9 @@ func (s Scenario) withBacklogs(rng *rand.Rand) Scenario {
 			s.Faults = append(s.Faults, Fault{Kind: "block applier", A: n - 1 - i, For: time.Duration(15+rng.IntN(15)) * time.Second})
 		}
 	}
+	if rng.IntN(6) == 0 {
+		s.Faults = append(s.Faults, Fault{Kind: "rebuild", A: onPrimary, For: time.Duration(1+rng.IntN(12)) * time.Second})
+	}
 	return s
 }
 

@@ -35,6 +35,9 @@ type server struct {
 	slots               []slot
 	stallCheckScheduled bool
 	lastNoOp            time.Duration
+	// rebuildsSince is when its running long statement began, or 0. rebuilt describes the last one that has ended.
+	rebuildsSince time.Duration
+	rebuilt       planner.LongWrite
 
 	// Replica state.
 	conn       *conn
@@ -44,6 +47,8 @@ type server struct {
 	// The running applier commits the log up to appliesUpTo at appliesAt.
 	appliesAt   time.Duration
 	appliesUpTo int
+	// appliesLong is the part of that time which is due to long statements.
+	appliesLong time.Duration
 	// reader is true while a client holds a lock that the applier needs. It has waited for it since blockedAt, if that
 	// is not 0.
 	reader    bool

@@ -31,6 +31,7 @@ func Report(s *wire.Snapshot) planner.Report {
 		CannotRewind:    s.GetCannotRewind(),
 		DownFor:         milliseconds(s.GetDownMilliseconds()),
 		Hang:            toHang(s.GetHang()),
+		LongWrite:       toLongWrite(s.GetLongWrite()),
 	}
 	if s.Errant != nil {
 		if set, err := gtid.Parse(s.GetErrant()); err == nil {
@@ -53,6 +54,12 @@ func Report(s *wire.Snapshot) planner.Report {
 }
 
 func milliseconds(n int64) time.Duration { return time.Duration(n) * time.Millisecond }
+
+// toLongWrite treats a set that cannot be parsed as empty, which postpones nothing.
+func toLongWrite(w *wire.LongWrite) planner.LongWrite {
+	executed, _ := gtid.Parse(w.GetExecuted())
+	return planner.LongWrite{Running: milliseconds(w.GetRunningMilliseconds()), Ended: milliseconds(w.GetEndedMilliseconds()), Executed: executed}
+}
 
 func toHang(h *wire.Hang) planner.Hang {
 	kinds := map[wire.HangKind]planner.HangKind{
