@@ -3,6 +3,7 @@
 package validation
 
 import (
+	"slices"
 	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -19,14 +20,21 @@ func ValidateFlowControl(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
 		return nil
 	}
 	var errs field.ErrorList
-	entries, _ := mycnf.Parse(s.MySQL.Config, s.MySQL.MyCnf) // another rule reports syntax errors
-	for _, e := range entries {
-		if e.Name == "binlog_group_commit_sync_delay" || e.Name == "binlog_group_commit_sync_no_delay_count" {
-			errs = append(errs, variableError(e, e.Name+" cannot be set together with spec.failover.maxCatchUpTime, for which the "+
-				"primary controls the commit delay; remove one of them"))
-		}
+	for _, e := range commitDelayEntries(s) {
+		errs = append(errs, variableError(e, e.Name+" cannot be set together with spec.failover.maxCatchUpTime, for which the "+
+			"primary controls the commit delay; remove one of them"))
 	}
 	return errs
+}
+
+// SetsCommitDelay reports whether the user controls the variables that flow control would use.
+func SetsCommitDelay(s *mysqlv1.MySQLClusterSpec) bool { return len(commitDelayEntries(s)) > 0 }
+
+func commitDelayEntries(s *mysqlv1.MySQLClusterSpec) []mycnf.Entry {
+	entries, _ := mycnf.Parse(s.MySQL.Config, s.MySQL.MyCnf) // another rule reports syntax errors
+	return slices.DeleteFunc(entries, func(e mycnf.Entry) bool {
+		return e.Name != "binlog_group_commit_sync_delay" && e.Name != "binlog_group_commit_sync_no_delay_count"
+	})
 }
 
 const (
@@ -35,7 +43,7 @@ const (
 	// routedSwitchoverTimeout is the least spec.switchover.timeout that applies with a router.
 	routedSwitchoverTimeout = 2 * time.Second
 
-	warningCatchUpTime = "spec.failover.maxCatchUpTime: it exceeds spec.switchover.timeout (default 5s), so updates and node drains " +
+	warningCatchUpTime = "spec.failover.maxCatchUpTime: it exceeds spec.switchover.timeout (default 5s), so node drains " +
 		"may wait for as long as the replicas cannot keep up; lower it, or raise that timeout"
 	warningCatchUpLag = "spec.failover.maxCatchUpTime: it exceeds spec.replication.maxLag (default 10s), so the replicas may serve no " +
 		"reads for as long as they cannot keep up; lower it, or raise maxLag"

@@ -130,7 +130,7 @@ func (c *convergence) noteBlockedSwitchover() {
 	case !enough:
 		c.notef(reason, "%s but remains the primary: fewer than %d other instances could continue without it", whyAutoSwitchover(c.primary), max(1, c.v.Spec.requiredCopies()))
 	case c.v.inSwitchoverCooldown(c.primary, c.report):
-		c.notef(reason, "%s but remains the primary for now: the cooldown after a previous primary change has not ended", whyAutoSwitchover(c.primary))
+		c.notef(reason, "%s but remains the primary for now: %s", whyAutoSwitchover(c.primary), whyCooldown)
 	case c.v.HA.Opened && c.v.HA.Step != stepSwitchover && !hasWarmTarget(c.primary, c.report, targets):
 		c.notef(ReasonSwitchingOver, "%s; waiting up to a minute until %s has loaded its buffer pool", whyAutoSwitchover(c.primary), targets[0].Name)
 	}

@@ -40,6 +40,8 @@ const (
 	maxDoublings                                    = 5
 )
 
+const whyCooldown = "the cooldown after a previous primary change has not ended"
+
 func (c RestCause) mayBe(cause RestCause) bool { return c == cause || c == "" }
 
 // inCooldown reports whether a cooldown is still running. One that ends further ahead than its full length was stored
@@ -76,7 +78,7 @@ func startCooldownAfterAbort(v View, ha *HA) {
 	switch p, r, _ := v.primary(); {
 	case terminating(p, r):
 		cause = causeShutdown
-	case p.evacuationWanted() && !drained(r) && !commitsWait(r) && targetLost(v) == "": // other causes are transient
+	case (p.evacuationWanted() || p.Outdated) && !drained(r) && !commitsWait(r) && targetLost(v) == "": // other causes are transient
 		length = min(shortSwitchoverCooldown<<min(ha.Aborts, maxDoublings), longSwitchoverCooldown)
 		ha.Aborts++
 	case v.inCooldownAfter(causeHang, hangCooldown): // the cause of the earlier hang may also have caused this failure

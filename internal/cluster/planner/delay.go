@@ -19,7 +19,7 @@ const (
 
 // delayOf returns what a switchover to a replica would wait for too long.
 func (v View) delayOf(primary Report, i Instance) delay {
-	behind := i.farBehind(v.switchoverLimit())
+	behind := i.farBehind(v.switchoverLimit()) || v.updateAwaits(primary, i)
 	r, _ := i.Report.Get()
 	sets, _ := r.GTID.Get()
 	switch w := primary.LongWrite; {
@@ -34,6 +34,14 @@ func (v View) delayOf(primary Report, i Instance) delay {
 		return delayBacklog
 	}
 	return noDelay
+}
+
+// updateAwaits reports whether a rolling update waits for a replica to come closer still. Commits are delayed
+// meanwhile, so its backlog shrinks. A switchover when it just fits the timeout would often be aborted.
+func (v View) updateAwaits(primary Report, i Instance) bool {
+	p, _, _ := v.primary()
+	_, asked := v.promotionRequest()
+	return p.Outdated && !asked && !terminating(p, primary) && i.catchUp() > max(v.switchoverLimit()/2, time.Second)
 }
 
 // isTooLong reports whether a statement leaves too little of the switchover timeout. The primary must finish it, and a

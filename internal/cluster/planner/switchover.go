@@ -39,6 +39,29 @@ func beginSwitchover(v View) (Decision, bool) {
 	return startSwitchover(v, targets[0].Name, whyAutoSwitchover(p)), true
 }
 
+// SwitchoverTarget returns the instance that could now replace a primary that is to be moved, or what that waits for.
+// Both are empty while the primary is not serving or is being changed.
+func SwitchoverTarget(v View) (target, wait string) {
+	p, r, live := v.primary()
+	if !live || v.HA.ChangesPrimary() {
+		return "", ""
+	}
+	switch targets, enough := autoSwitchoverTargets(v, r); {
+	case !enough:
+		return "", "too few replicas are in sync and on nodes that are not cordoned"
+	case commitsWait(r):
+		return "", "commits are waiting for a replica"
+	case len(targets) == 0:
+		return "", v.whyNoTarget(r)
+	case v.inSwitchoverCooldown(p, r):
+		return "", whyCooldown
+	case !hasWarmTarget(p, r, targets):
+		return "", targets[0].Name + " is loading its buffer pool, for up to a minute"
+	default:
+		return targets[0].Name, ""
+	}
+}
+
 // hasWarmTarget reports whether the best target has loaded its buffer pool, or there is no time to wait for that. The
 // instance limits the wait, by reporting the load for at most a minute.
 func hasWarmTarget(p Instance, r Report, targets []Instance) bool {
@@ -55,10 +78,13 @@ func needsAutoSwitchover(p Instance, r Report) bool {
 // if the primary is terminating now, because all nodes may be cordoned before the first one is drained.
 func autoSwitchoverTargets(v View, primary Report) (targets []Instance, enough bool) {
 	p, _, _ := v.primary()
-	leaves := func(i Instance) bool { return i.Leaving && !terminating(p, primary) }
 	followers, _ := eligibleReplicas(v, primary)
-	left := len(slices.DeleteFunc(followers, leaves))
 	targets, _ = switchoverTargets(v, primary)
+	if p.Outdated && !leaving(p, primary) { // the update accepts that writes wait for the restart
+		return targets, len(followers) > 0
+	}
+	leaves := func(i Instance) bool { return i.Leaving && !terminating(p, primary) }
+	left := len(slices.DeleteFunc(followers, leaves))
 	targets = slices.DeleteFunc(targets, leaves)
 	return targets, left >= max(1, v.Spec.requiredCopies())
 }

@@ -37,8 +37,12 @@ func (v View) awaitsAppliers() bool {
 	case assessPrimary(v).dead || assessIsolated(v).dead || v.promotionOverdue():
 		return true
 	}
+	return v.lacksSwitchoverTarget()
+}
+
+func (v View) lacksSwitchoverTarget() bool {
 	p, r, live := v.primary()
-	if !live || !v.HA.Opened || !leaving(p, r) {
+	if !live || !v.HA.Opened || !leaving(p, r) && !p.Outdated {
 		return false
 	}
 	targets, enough := autoSwitchoverTargets(v, r)

@@ -203,7 +203,8 @@ type Instance struct {
 	// Leaving is true if the instance will be stopped soon: its node is cordoned or drained, or has not seen the pod's
 	// deletion.
 	Leaving bool
-	// Outdated is true if Leaving is set for a rolling update.
+	// Outdated is true for a primary whose role a rolling update waits to move. If writes need every instance, Leaving is
+	// not set, and the update requests the target that SwitchoverTarget returns.
 	Outdated bool
 	// FenceWanted is true while the user requests that the instance be stopped.
 	FenceWanted bool

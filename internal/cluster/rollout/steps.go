@@ -19,10 +19,16 @@ func awaitSwitchover(v View, p Progress, i Instance) Progress {
 	if what, _ := blocker(v, p, i); what != "" || !p.needsUpdate(i) || !needsSwitchover(v, p, i) || v.isManual(p) {
 		return p.released()
 	}
-	if v.isOverdue(p) {
+	overdue := v.isOverdue(p)
+	if overdue {
 		p.Stalled, p.Deadline = true, v.after(switchoverRetry)
-		p.Message = "the primary role could not be moved from " + i.Name + ": look for a long transaction, " +
-			"lagging replicas and cordoned nodes, or promote a replica with kubectl mysql promote"
+	}
+	// Without a wait the message stays, because a status write during the switchover would prolong it.
+	switch wait := v.Update.SwitchoverWait; {
+	case wait != "":
+		p.Message = "waiting to move the primary role from " + i.Name + ": " + wait
+	case overdue:
+		p.Message = "the primary role could not be moved from " + i.Name + "; kubectl mysql why gives the cause"
 	}
 	return p
 }

@@ -27,6 +27,8 @@ type Update struct {
 	Superseding string
 	// Healthy is true if the planner has nothing to do.
 	Healthy bool
+	// SwitchoverWait is why the planner does not begin the update's switchover, or empty.
+	SwitchoverWait string
 	// Busy names another voluntary disruption that is in progress. No restart begins meanwhile.
 	Busy string
 	// MayRepair exempts a failing instance from Busy.

@@ -25,7 +25,7 @@ const (
 	toleratedFactor = 2
 )
 
-// boundOf returns the bound that the instances must enforce, or 0.
+// boundOf returns the bound of the spec, or 0.
 func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 	if cluster.Spec.Failover.MaxCatchUpTime == nil || len(validation.ValidateFlowControl(&cluster.Spec)) > 0 {
 		return 0

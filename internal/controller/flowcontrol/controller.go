@@ -74,7 +74,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.report(ctx, cluster, reports); err != nil {
 		// The queue's backoff would grow to minutes, and delay the delivery to a new pod.
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to report whether the catch-up time is bounded")
-	} else if cluster.Spec.Failover.MaxCatchUpTime == nil && complete && delivered {
+	} else if cluster.Spec.Failover.MaxCatchUpTime == nil && wantedBound(cluster) == 0 && complete && delivered {
 		return ctrl.Result{}, nil
 	}
 	return ctrl.Result{RequeueAfter: kube.Jitter(checkInterval)}, nil
@@ -108,7 +108,7 @@ func keyOf(cluster *mysqlv1.MySQLCluster, instance string) instances.Key {
 
 // deliver sends the bound to every member, so that a new primary has it at once. It reports whether all had it already.
 func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) (delivered bool) {
-	request := &wire.SetBoundRequest{Milliseconds: boundOf(cluster).Milliseconds()}
+	request := &wire.SetBoundRequest{Milliseconds: wantedBound(cluster).Milliseconds()}
 	delivered = true
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -120,8 +120,9 @@ func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 		if s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() {
 			continue
 		}
-		if delivered = false; !mayChange(cluster) {
-			break
+		// A paused update must not keep slowing the writers.
+		if delivered = false; !mayChange(cluster) && s.GetMaxCatchUpMilliseconds() != updateBound.Milliseconds() {
+			continue
 		}
 		wg.Go(func() {
 			if err := r.Instances.SetBound(ctx, keyOf(cluster, name), request); err != nil {

@@ -3,9 +3,9 @@
 package mysqlcluster
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
-	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
@@ -16,7 +16,7 @@ import (
 //
 // The planner moves a leaving primary only if enough instances remain without it. If every instance must hold each
 // write, as with two instances, it never would, so the update makes a promotion request instead. The ID changes with
-// the step's deadline, which limits how often an aborted switchover is repeated.
+// the cooldown, after which an aborted switchover is repeated.
 func requestUpdateSwitchover(s *scope, view *planner.View) {
 	p := s.progress()
 	if p.WaitingFor != rollout.WaitSwitchover || p.Instance != view.HA.Primary || s.invalid != nil ||
@@ -27,26 +27,22 @@ func requestUpdateSwitchover(s *scope, view *planner.View) {
 	if primary < 0 {
 		return
 	}
+	view.Instances[primary].Outdated = true
 	if view.Spec.Preferred || view.Spec.Replicas > view.Spec.MinInSync {
-		view.Instances[primary].Leaving, view.Instances[primary].Outdated = true, true
+		view.Instances[primary].Leaving = true
 		return
 	}
-	if target := updateSwitchoverTarget(s, view); target != "" && view.Request.ID == "" {
-		view.Request = planner.Request{ID: fmt.Sprintf("update-%d", p.Deadline.Unix()), Promote: target}
+	next, _ := planner.SwitchoverTarget(*view)
+	if target := cmp.Or(view.HA.Target, next); target != "" && view.Request.ID == "" {
+		view.Request = planner.Request{ID: fmt.Sprintf("update-%d-%d", p.Deadline.Unix(), max(0, view.HA.RestUntil.Unix())), Promote: target}
 	}
 }
 
-// updateSwitchoverTarget returns the target of the switchover in progress, or else a replica that has caught up and has
-// loaded its buffer pool.
-func updateSwitchoverTarget(s *scope, view *planner.View) string {
-	if view.HA.Target != "" {
-		return view.HA.Target
+// updateSwitchoverWait returns what the switchover of a rolling update waits for, or "".
+func updateSwitchoverWait(s *scope) string {
+	if !s.found.planned || s.progress().WaitingFor != rollout.WaitSwitchover {
+		return ""
 	}
-	for _, member := range view.HA.InSync {
-		server := s.observations[member.Name].Snapshot.GetServer()
-		if member.Name != view.HA.Primary && server != nil && !server.GetLoadingBufferPool() && server.GetLagMilliseconds() <= time.Second.Milliseconds() {
-			return member.Name
-		}
-	}
-	return ""
+	_, wait := planner.SwitchoverTarget(s.view)
+	return wait
 }

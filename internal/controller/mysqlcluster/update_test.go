@@ -86,6 +86,25 @@ func TestUpdateRestartsEachInstanceOnceWithOneSwitchover(t *testing.T) {
 	}
 }
 
+func TestUpdateSaysWhatItsSwitchoverWaitsFor(t *testing.T) {
+	t.Parallel()
+	for _, n := range []int32{2, 3} {
+		e := readyCluster(t, n)
+		primary := e.sim.world.Get("c-0")
+		primary.Rebuild(5 * time.Minute)
+		e.sim.world.Run(10 * time.Second)
+		e.edit(staticSetting)
+		for _, wait := range []string{"it is running a long statement", "the replicas have yet to apply a long statement"} {
+			e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return strings.Contains(r.Message, "from c-0: "+wait) })
+			if ha := e.get().Status.HA; ha.Step != "" || ha.RestUntil != nil {
+				t.Errorf("a switchover was attempted: %+v", ha)
+			}
+			e.sim.world.Run(5 * time.Minute)
+		}
+		e.mustUpdate(mysqlv1.RolloutComplete, "c-0")
+	}
+}
+
 func TestUpdateSurvivesAnOperatorThatKeepsCrashing(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)

@@ -57,6 +57,9 @@ func Snapshot(name string, r planner.Report) *wire.Snapshot {
 		Ready: Ready(r), StopRequested: r.StopRequested, Lending: r.Donating, CannotRewind: r.CannotRewind,
 		DownMilliseconds: int64(r.DownFor / time.Millisecond), DonorSpaceLow: r.DonorSpaceLow,
 	}
+	if w := r.LongWrite; w.Running > 0 || w.Ended > 0 {
+		out.LongWrite = &wire.LongWrite{RunningMilliseconds: w.Running.Milliseconds(), EndedMilliseconds: w.Ended.Milliseconds(), Executed: w.Executed.String()}
+	}
 	if errant, ok := r.Errant.Get(); ok {
 		out.Errant = new(errant.String())
 	}

@@ -187,7 +187,7 @@ func (s *script) rebuild(args []string) error {
 		return err
 	}
 	takes, err := duration(strings.Join(rest, " "))
-	i.rebuild(takes)
+	i.Rebuild(takes)
 	return err
 }
 

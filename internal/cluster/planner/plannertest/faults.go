@@ -87,7 +87,7 @@ func volumeFaults() []faultKind {
 		{"replace", 3, func(x faultContext) { x.ifRedundant(x.a.Replace) }, nil},
 		{"fall behind", 3, func(x faultContext) { x.a.Behind = x.f.For }, func(x faultContext) { x.a.Behind = 0 }},
 		// Only withBacklogs adds these two.
-		{"rebuild", 0, func(x faultContext) { x.a.rebuild(x.f.For) }, nil},
+		{"rebuild", 0, func(x faultContext) { x.a.Rebuild(x.f.For) }, nil},
 		{"block applier", 0, func(x faultContext) { x.a.beginReader() }, func(x faultContext) { x.a.endReader() }},
 		{"purge", 2, func(x faultContext) { x.a.Purge() }, nil},
 		{"break applier", 2, func(x faultContext) { x.a.BreakApplier() }, nil},

@@ -8,8 +8,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 )
 
-// rebuild starts a long statement on a primary. It keeps a drain from closing the primary, and any other close ends it.
-func (i *Instance) rebuild(takes time.Duration) {
+// Rebuild starts a long statement on a primary. It keeps a drain from closing the primary, and any other close ends it.
+func (i *Instance) Rebuild(takes time.Duration) {
 	s := i.server
 	if s == nil || !s.acceptsWrites() || s.rebuildsSince > 0 {
 		return

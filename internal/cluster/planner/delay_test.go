@@ -1,0 +1,37 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package planner
+
+import (
+	"testing"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+)
+
+func TestUpdateAwaitsReplicaWellWithinTimeout(t *testing.T) {
+	outdated := func(v *View) { v.Instances[0].Outdated = true }
+	cordoned := func(v *View) { v.Instances[0].Leaving = true }
+	behind := func(by time.Duration) func(*View) {
+		return func(v *View) {
+			for n := 1; n < len(v.Instances); n++ {
+				report(n, func(r *Report) {
+					r.CatchUp, r.GTID.value.Received = Of(by), gtid.MustParse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-9")
+				})(v)
+			}
+		}
+	}
+	next := func(edits ...func(*View)) string {
+		target, wait := SwitchoverTarget(sample(edits...))
+		return target + wait
+	}
+	const backlog = "the replicas have a large apply backlog"
+	cases{
+		"an update just within the timeout": {next(outdated, cordoned, behind(4*time.Second)), backlog},
+		"one that requests its target":      {next(outdated, behind(4*time.Second)), backlog},
+		"one within half of it":             {next(outdated, cordoned, behind(2*time.Second)), "c-1"},
+		"a drain, which delays no commits":  {next(cordoned, behind(4*time.Second)), "c-1"},
+		"a deleted pod":                     {next(outdated, primaryDeleted, behind(4*time.Second)), "c-1"},
+		"after an aborted switchover":       {next(outdated, withCooldown(abortSwitchover(sample(outdated), ""))), whyCooldown},
+	}.check(t)
+}
