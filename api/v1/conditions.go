@@ -22,7 +22,7 @@ const (
 	//     import, it is open only for the source's transactions. The reason is then Following, also in Ready.
 	//   - False: the primary is not open, and the reason is the planner's (Bootstrapping, PrimaryDown, …) or Deleting. Or
 	//     it is open, but it hangs or its volume is full (InstanceHangs), commits are not acknowledged (CommitsBlocked),
-	//     or the -rw Service could not be updated (ApplyFailed).
+	//     the -rw Service could not be updated (ApplyFailed), or its endpoints do not lead to it (EndpointsOutdated).
 	//   - Unknown: the operator cannot reach the primary's instance manager. Reason PrimaryUnreachable.
 	ConditionAvailable ConditionType = "Available"
 	// ConditionDurable indicates whether an acknowledged write survives the loss of the primary.
@@ -132,6 +132,10 @@ const (
 	// ReasonCommitsBlocked means that commits on the primary wait for acknowledgements that do not arrive. Restore the
 	// replica, resume a paused cluster, or set replication.maxAckDelay so that a slow replica is removed.
 	ReasonCommitsBlocked Reason = "CommitsBlocked"
+	// ReasonEndpointsOutdated means that the primary is open, but the EndpointSlices of the -rw Service have not led to
+	// it for 3 s. Kubernetes can need a minute to update them after an outage of the API server. If it takes longer,
+	// check kube-controller-manager.
+	ReasonEndpointsOutdated Reason = "EndpointsOutdated"
 	// ReasonReplicationBroken means that a replica cannot apply a transaction, or needs one that the primary has purged.
 	// It cannot take over until it is re-cloned. The condition Progressing says what that waits for.
 	ReasonReplicationBroken Reason = "ReplicationBroken"

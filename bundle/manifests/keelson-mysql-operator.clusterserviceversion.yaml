@@ -1646,6 +1646,13 @@ spec:
           - list
           - watch
         - apiGroups:
+          - discovery.k8s.io
+          resources:
+          - endpointslices
+          verbs:
+          - list
+          - watch
+        - apiGroups:
           - events.k8s.io
           resources:
           - events

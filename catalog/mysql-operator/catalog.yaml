@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fbae1d99d2f96b460841e3a2f001ac4f92a576e1e1aaaeaa2616bd8ca9d5f7dd
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a487f2ec98a1405d1c02808f2f7c249e2d09da226abc1d6ea160bf123e1e8236
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6714,7 +6714,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:fbae1d99d2f96b460841e3a2f001ac4f92a576e1e1aaaeaa2616bd8ca9d5f7dd
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a487f2ec98a1405d1c02808f2f7c249e2d09da226abc1d6ea160bf123e1e8236
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/labels"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -15,10 +16,10 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// indexCluster is the cache's index of pods and PVCs by the name of their cluster.
+// indexCluster is the cache's index of pods, PVCs and EndpointSlices by the name of their cluster.
 const indexCluster = "cluster"
 
-// ListByCluster adds an index to the cache, and returns a client that uses it to list the pods or PVCs of one cluster.
+// ListByCluster adds an index to the cache, and returns a client that uses it to list the objects of one cluster.
 //
 // Such a list waits only for the pending writes to the objects that it returns. The list of c would wait for those of
 // all clusters, so a failover would be delayed whenever other clusters are being changed. An object that the operator
@@ -26,9 +27,10 @@ const indexCluster = "cluster"
 func ListByCluster(ctx context.Context, c client.Client, indexer client.FieldIndexer) (client.Client, error) {
 	err := errors.Join(
 		indexer.IndexField(ctx, &corev1.Pod{}, indexCluster, clusterOf),
+		indexer.IndexField(ctx, &discoveryv1.EndpointSlice{}, indexCluster, clusterOf),
 		indexer.IndexField(ctx, &corev1.PersistentVolumeClaim{}, indexCluster, clusterOf))
 	if err != nil {
-		return nil, fmt.Errorf("index pods and PVCs by cluster: %w", err)
+		return nil, fmt.Errorf("index objects by cluster: %w", err)
 	}
 	return byCluster{c}, nil
 }
@@ -44,6 +46,8 @@ func (c byCluster) List(ctx context.Context, list client.ObjectList, options ...
 	o := (&client.ListOptions{}).ApplyOptions(options)
 	switch l := list.(type) {
 	case *corev1.PodList:
+		return listCluster(ctx, c.Client, l, &l.Items, o)
+	case *discoveryv1.EndpointSliceList:
 		return listCluster(ctx, c.Client, l, &l.Items, o)
 	case *corev1.PersistentVolumeClaimList:
 		return listCluster(ctx, c.Client, l, &l.Items, o)

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
@@ -29,6 +30,18 @@ func TestTrimKeepsAppliedFields(t *testing.T) {
 	}}}
 	if trim(t, pod); len(pod.ManagedFields) != 1 || pod.ManagedFields[0].Manager != naming.OwnerRole {
 		t.Errorf("managedFields are %v, want only the applied ones", pod.ManagedFields)
+	}
+}
+
+func TestTrimKeepsOnlyTheAddressesOfServiceRW(t *testing.T) {
+	for service, want := range map[string]int{naming.ServiceRW("db"): 1, naming.ServiceRO("db"): 0} {
+		slice := &discoveryv1.EndpointSlice{
+			ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{naming.LabelCluster: "db", discoveryv1.LabelServiceName: service, "other": ""}},
+			Endpoints:  []discoveryv1.Endpoint{{Addresses: []string{"10.0.0.1"}}},
+		}
+		if trim(t, slice); len(slice.Labels) != 2 || len(slice.Endpoints) != want || want > 0 && len(slice.Endpoints[0].Addresses) != 1 {
+			t.Errorf("%s: the cache holds %v, want two labels and %d addresses", service, slice, want)
+		}
 	}
 }
 

@@ -178,6 +178,9 @@ func (f *fleet) measureFailovers(situation string, r *table) {
 			c.do(func(*plannertest.World) { decidedAt, openedAt = c.newEpochAt, c.openedAt })
 			return !decidedAt.IsZero() && openedAt.After(decidedAt)
 		})
+		var primary string
+		c.do(func(w *plannertest.World) { primary = w.HA.Primary })
+		f.route(c.n, primary)
 		f.t.Logf("%s: killed at %s, decided after %s, open after %s", namespaceOf(c.n), killedAt.Format(time.StampMilli),
 			decidedAt.Sub(killedAt), openedAt.Sub(killedAt))
 		decisions = append(decisions, float64(decidedAt.Sub(killedAt).Milliseconds()))

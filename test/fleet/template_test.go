@@ -12,10 +12,12 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
+	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -57,6 +59,7 @@ func (f *fleet) bootstrapTemplate() {
 		f.createPVC(set, i)
 		f.createPod(set, i)
 	}
+	f.route(0, naming.Instance(clusterName, 0))
 	f.await("the first cluster to be Ready", func() bool {
 		must(t, f.api.Get(ctx, key, set))
 		before := set.DeepCopy()
@@ -76,6 +79,18 @@ func (f *fleet) bootstrapTemplate() {
 		}
 		return time.Since(since) > 3*time.Second
 	})
+}
+
+// route does what the EndpointSlice controller does when an instance of cluster n has become the primary.
+func (f *fleet) route(n int, primary string) {
+	ordinal, _ := naming.Ordinal(clusterName, primary)
+	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: namespaceOf(n), Name: naming.ServiceRW(clusterName)}}
+	_, err := controllerutil.CreateOrUpdate(f.t.Context(), f.api, slice, func() error {
+		slice.Labels = map[string]string{naming.LabelCluster: clusterName, discoveryv1.LabelServiceName: slice.Name}
+		slice.AddressType, slice.Endpoints = discoveryv1.AddressTypeIPv4, []discoveryv1.Endpoint{{Addresses: []string{podIP(n, ordinal)}}}
+		return nil
+	})
+	must(f.t, err)
 }
 
 func clusterKey(n int) client.ObjectKey {

@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/endpoints"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/retained"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/settle"
@@ -51,6 +52,7 @@ type Reconciler struct {
 	credentials credentials
 	haCache     haCache
 	firstSeen   firstSeen
+	endpoints   endpoints.Checker
 	drift       recordedDrift
 	preflights  inspect.Cache
 	triage      triage

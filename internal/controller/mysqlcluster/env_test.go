@@ -75,6 +75,8 @@ type env struct {
 	formerPrimary string
 	// scheduled gives each instance a node of its own.
 	scheduled bool
+	// endpointsStall stops the EndpointSlice controller.
+	endpointsStall bool
 }
 
 func newEnv(t *testing.T, replicas int) *env {
@@ -359,8 +361,8 @@ func (e *env) mustBe(want mysqlv1.ConditionType, status metav1.ConditionStatus, 
 	return c
 }
 
-// kubernetes does what the StatefulSet controller, the garbage collector and the kubelets would, and reports whether
-// it changed anything.
+// kubernetes does what the StatefulSet and EndpointSlice controllers, the garbage collector and the kubelets would, and
+// reports whether it changed anything.
 func (e *env) kubernetes() bool {
 	e.t.Helper()
 	set := &appsv1.StatefulSet{}
@@ -385,7 +387,7 @@ func (e *env) kubernetes() bool {
 		ran := e.runPod(name)
 		changed = claim || pod || ran || changed
 	}
-	return changed
+	return e.syncEndpoints() || changed
 }
 
 func (e *env) must(err error) {

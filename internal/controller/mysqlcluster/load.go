@@ -69,5 +69,6 @@ func (r *Reconciler) forget(request ctrl.Request) {
 	r.Switchovers.Forget(request.NamespacedName)
 	r.haCache.forget(request.NamespacedName)
 	r.firstSeen.forget(request.NamespacedName)
+	r.endpoints.Forget(request.NamespacedName)
 	r.Metrics.Forget(metrics.Cluster{Namespace: request.Namespace, Name: request.Name})
 }

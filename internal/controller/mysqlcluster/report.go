@@ -29,6 +29,9 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	if !s.found.observed || s.found.connecting || s.found.fastPath || s.found.deleting == deletionComplete {
 		return kube.Done() // nothing was observed, a failover has priority, or the object is gone
 	}
+	if err := checkEndpoints(ctx, r, s); err != nil {
+		return kube.Retry(err)
+	}
 	status := buildStatus(s)
 	if !sameStatus(s.cluster.Status, status) {
 		own := slices.DeleteFunc(slices.Clone(status.Conditions), belongsToOtherController)
@@ -38,7 +41,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 		}
 	}
 	r.publish(s, status)
-	return recheckWhilePaused(s).Merge(recheckFirstVolumes(s))
+	return recheckWhilePaused(s).Merge(recheckFirstVolumes(s)).Merge(recheckEndpoints(s))
 }
 
 func (r *Reconciler) publish(s *scope, status mysqlv1.MySQLClusterStatus) {

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/instanceop"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/certificates"
+	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/endpoints"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
@@ -63,18 +64,19 @@ type secrets struct {
 type found struct {
 	decision      planner.Decision
 	scaling       scaling.Step
-	events        []events.Event // actions taken in this reconcile
-	failed        []string       // one message for each step that failed
-	growing       []string       // PVCs that are being expanded
-	growRefused   string         // why the volumes cannot be expanded
-	templateError string         // why the API server rejected the StatefulSet
-	deleting      string         // what the deletion is waiting for
-	routeErr      error          // why the -rw Service could not be pointed at the primary
-	observed      bool           // the cluster's objects were read
-	planned       bool           // the planner ran, so decision is set
-	connecting    bool           // the reconcile returned early to wait for streams
-	fastPath      bool           // the reconcile skipped everything except HA
-	yielded       bool           // with fastPath: it stopped writing child objects because a cluster became urgent
+	events        []events.Event   // actions taken in this reconcile
+	failed        []string         // one message for each step that failed
+	growing       []string         // PVCs that are being expanded
+	growRefused   string           // why the volumes cannot be expanded
+	templateError string           // why the API server rejected the StatefulSet
+	deleting      string           // what the deletion is waiting for
+	routeErr      error            // why the -rw Service could not be pointed at the primary
+	endpoints     endpoints.Result // whether the -rw Service leads to the open primary
+	observed      bool             // the cluster's objects were read
+	planned       bool             // the planner ran, so decision is set
+	connecting    bool             // the reconcile returned early to wait for streams
+	fastPath      bool             // the reconcile skipped everything except HA
+	yielded       bool             // with fastPath: it stopped writing child objects because a cluster became urgent
 
 	exposure    *resources.Exposure // nil unless the NetworkPolicy was written
 	refusedPods map[string]string   // why the API server refuses the pod, by instance

@@ -7,6 +7,7 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
+	discoveryv1 "k8s.io/api/discovery/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/client-go/util/workqueue"
@@ -14,6 +15,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -33,7 +35,8 @@ type Options struct {
 	SkipNameValidation bool
 }
 
-// watched returns an empty object of each kind that the controller watches besides MySQLClusters and Nodes.
+// watched returns an empty object of each kind that the controller watches besides MySQLClusters, Nodes and
+// EndpointSlices.
 func watched() []client.Object {
 	return []client.Object{
 		&appsv1.StatefulSet{},
@@ -57,6 +60,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager, options Options) error {
 		b = b.Watches(kind, kube.ToCluster(), builder.WithPredicates(kube.Changed()))
 	}
 	b = b.Watches(&networkingv1.NetworkPolicy{}, kube.ToClustersOfNamespace(mgr.GetClient(), resources.IsOwnPolicy), builder.WithPredicates(kube.Changed()))
+	b = b.Watches(&discoveryv1.EndpointSlice{}, kube.ToCluster(), builder.WithPredicates(kube.Changed(), predicate.NewPredicateFuncs(kube.IsOfServiceRW)))
 	b = b.Watches(&corev1.Node{}, r.toClustersOn(), builder.WithPredicates(nodeChanged()))
 	b = b.Watches(&corev1.Pod{}, expediteFailingPrimary())
 	b = b.WatchesRawSource(r.forwardChanges(leader.Of(mgr)))

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"reflect"
 
+	discoveryv1 "k8s.io/api/discovery/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/labels"
@@ -30,7 +31,7 @@ type laggingClient struct {
 
 // lag freezes about half of the kinds and lets the others catch up.
 func (c *laggingClient) lag(ctx context.Context, random *rand.Rand) error {
-	for _, kind := range append(watched(), &mysqlv1.MySQLCluster{}) {
+	for _, kind := range append(watched(), &mysqlv1.MySQLCluster{}, &discoveryv1.EndpointSlice{}) {
 		gvk, err := apiutil.GVKForObject(kind, c.Scheme())
 		if err != nil {
 			return err

@@ -67,7 +67,7 @@ func gatherFacts(s *scope) status.Facts {
 		MinInSync:        int(resources.MinInSync(s.cluster)),
 		HA:               s.ha(),
 		Decision:         s.found.decision,
-		Planned:          s.found.planned,
+		Planned:          isDecided(s),
 		Why:              map[string]string{},
 		Nodes:            map[string]string{},
 		Growing:          s.found.growing,

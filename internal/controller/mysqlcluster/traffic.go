@@ -6,7 +6,9 @@ import (
 	"context"
 
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -40,4 +42,30 @@ func (s *scope) isClosedNewPrimary(name string) bool {
 	reported, ha := s.observations[name].Snapshot, s.ha()
 	marker := reported.GetMarker()
 	return ha.Bootstrapped && marker.GetRole() == wire.Role_ROLE_PRIMARY && marker.GetEpoch() == ha.Epoch && reported.GetServer().GetOfflineMode()
+}
+
+// checkEndpoints checks the endpoints of the -rw Service while the primary accepts writes. After an outage of the API
+// server, they can follow the selector a minute late.
+func checkEndpoints(ctx context.Context, r *Reconciler, s *scope) (err error) {
+	key := client.ObjectKeyFromObject(s.cluster)
+	if available, _ := s.found.decision.Available.Get(); !available || s.ha().Following {
+		r.endpoints.Forget(key)
+		return nil
+	}
+	s.found.endpoints, err = r.endpoints.Check(ctx, r.Client, key, s.pods[s.ha().Primary], s.now)
+	return err
+}
+
+// recheckEndpoints requeues a cluster for the time at which its endpoints are overdue, which no event marks.
+func recheckEndpoints(s *scope) kube.Outcome {
+	if wait := s.found.endpoints.Wait; wait > 0 {
+		return kube.Wait(wait, mysqlv1.ReasonEndpointsOutdated)
+	}
+	return kube.Done()
+}
+
+// isDecided is false if the planner did not run, or only the endpoints are missing and not yet overdue. Available must
+// not become True then, although nothing has failed.
+func isDecided(s *scope) bool {
+	return s.found.planned && (s.found.endpoints.Wait == 0 || writesBlocked(s).Reason != "")
 }

@@ -33,6 +33,9 @@ func writesBlocked(s *scope) status.Problem {
 		return blocked(mysqlv1.ReasonCommitsBlocked, fmt.Sprintf("has commits that have waited more than %s for an acknowledgement", planner.FailureThreshold))
 	case s.found.routeErr != nil:
 		return blocked(mysqlv1.ReasonApplyFailed, "cannot be selected by the -rw Service: "+s.found.routeErr.Error())
+	case s.found.endpoints.Overdue:
+		return blocked(mysqlv1.ReasonEndpointsOutdated, "is open, but Kubernetes has not updated the endpoints of Service "+
+			naming.ServiceRW(s.cluster.Name)+"; if this lasts more than two minutes, check kube-controller-manager")
 	}
 	return status.Problem{}
 }

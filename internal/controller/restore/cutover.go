@@ -159,10 +159,12 @@ func requiredCopies(c *mysqlv1.MySQLCluster) int {
 	return int(resources.MinInSync(c))
 }
 
-// lacksPrimary reports whether the cluster does not accept writes for a reason other than a restore.
+// lacksPrimary reports whether the cluster does not accept writes for a reason other than a restore or its
+// endpoints. A restore would otherwise give up the last writes of an open primary.
 func lacksPrimary(c *mysqlv1.MySQLCluster) bool {
 	available := condition(c, mysqlv1.ConditionAvailable)
-	return available.Status != metav1.ConditionTrue && available.Reason != string(mysqlv1.ReasonRestoring)
+	return available.Status != metav1.ConditionTrue && available.Reason != string(mysqlv1.ReasonRestoring) &&
+		available.Reason != string(mysqlv1.ReasonEndpointsOutdated)
 }
 
 func condition(c *mysqlv1.MySQLCluster, t mysqlv1.ConditionType) metav1.Condition {

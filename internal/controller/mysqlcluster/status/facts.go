@@ -12,7 +12,7 @@ type Facts struct {
 	Replicas, Ready, MinInSync int
 	HA                         mysqlv1.HAStatus
 	Decision                   planner.Decision
-	Planned                    bool              // false if the planner did not run, so Decision is not set
+	Planned                    bool              // false if the conditions that depend on Decision must stay as they are
 	NotReady                   []string          // desired instances that are not Ready, by ordinal
 	Why                        map[string]string // status.instances[].why, by instance
 	PodFailure                 Problem           // the first pod startup failure; the message names the instance
