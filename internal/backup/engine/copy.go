@@ -22,7 +22,7 @@ func (w *restoration) lockCopiedAccounts(ctx context.Context, db *sql.DB) error 
 	if !w.isCopy() {
 		return nil
 	}
-	session, err := admin.Open(ctx, db, func() error { return nil }) // the server has no clients and no binlog
+	session, err := admin.OpenUnlogged(ctx, db)
 	if err != nil {
 		return fmt.Errorf("lock the accounts of the copy: %w", err)
 	}

@@ -102,6 +102,7 @@ func TestPreparedXASurvivesRestores(t *testing.T) {
 	w.prepareXA(6, confusable[5])
 	all, undecided := awaitArchive(), slices.Concat(confusable[:2], confusable[3:])
 
+	k.base.Cluster.Namespace = "staging" // a copy, whose accounts the Job changes
 	for id, snapshots := range map[string]task.Snapshots{"physical": {}, "snap": {Usable: []string{"snap"}, Mounted: "snap"}} {
 		if got := k.pod(snapshots).restoreInPlace(task.Restore{SnapshotID: id, GTIDSet: &all}); got.SnapshotID != id {
 			t.Fatalf("restored %+v; want the backup %s", got, id)

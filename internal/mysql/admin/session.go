@@ -64,6 +64,19 @@ func Open(ctx context.Context, db *sql.DB, gate func() error) (*Session, error) 
 	return s, nil
 }
 
+// OpenUnlogged is Open for a server without clients, whose GTID set must not change.
+func OpenUnlogged(ctx context.Context, db *sql.DB) (*Session, error) {
+	s, err := Open(ctx, db, func() error { return nil })
+	if err != nil {
+		return nil, err
+	}
+	if _, err := s.conn.ExecContext(ctx, `SET SESSION sql_log_bin = 0`); err != nil {
+		s.Close()
+		return nil, fmt.Errorf("prepare the session: %w", err)
+	}
+	return s, nil
+}
+
 // Close discards the connection, so that the next user of the pool does not get its session variables.
 func (s *Session) Close() {
 	_ = s.conn.Raw(func(any) error { return driver.ErrBadConn }) // makes the pool close it
