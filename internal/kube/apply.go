@@ -43,7 +43,9 @@ type Kind[T client.Object, C Configuration] struct {
 // Apply applies want with server-side apply and forced ownership, unless the object already has these fields. It
 // returns the object as it was before (with an empty name if it did not exist) and whether it wrote. After a write,
 // want holds the API server's response.
-func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, owner string, kind Kind[T, C], want C) (live T, wrote bool, err error) {
+func Apply[T client.Object, C Configuration](
+	ctx context.Context, c *Client, owner string, kind Kind[T, C], want C, options ...client.ApplyOption,
+) (live T, wrote bool, err error) {
 	live = kind.New()
 	var desired attempt
 	key := types.NamespacedName{Namespace: ptr.Deref(want.GetNamespace(), ""), Name: ptr.Deref(want.GetName(), "")}
@@ -61,7 +63,7 @@ func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, own
 		}
 	}
 	logr.FromContextOrDiscard(ctx).V(1).Info("Applying object", naming.LogKind, what, "name", key.Name)
-	if err = c.Apply(ctx, want, client.FieldOwner(owner), client.ForceOwnership); err != nil {
+	if err = c.Apply(ctx, want, append(options, client.FieldOwner(owner), client.ForceOwnership)...); err != nil {
 		return live, false, fmt.Errorf("apply %s %s: %w", what, key.Name, err)
 	}
 	c.attempts.Add(desired, true, reapplyAfter)

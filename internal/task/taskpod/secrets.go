@@ -26,7 +26,8 @@ func (r Runner) StoreCredentials(ctx context.Context, pod backuppod.Pod) (versio
 	if want == nil {
 		return "", nil
 	}
-	live, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Secrets(), want)
+	// The cache holds only the Secrets of clusters, so the next read of another one would wait for it forever.
+	live, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Secrets(), want, client.DisableReadYourWritesConsistency)
 	return ptr.Deref(want.ResourceVersion, live.ResourceVersion), err
 }
 
