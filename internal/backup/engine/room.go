@@ -16,7 +16,7 @@ import (
 const expansionPollInterval = time.Second
 
 // roomMaker makes room on a full backup volume (ADR 0094). It acts when a write fails, because the size of a backup is
-// unknown until it is stored, and an estimate would delete backups that could have stayed.
+// unknown until it is stored, and deleting by an estimate would remove backups that could have stayed.
 type roomMaker struct {
 	Runner
 
@@ -36,7 +36,7 @@ func (m *roomMaker) prepare(ctx context.Context, copies []*repository.Repository
 	}
 	// Otherwise a good backup would yield to the parts of a killed upload. They cannot be deleted during this one.
 	m.failure = m.deleteUnfinished(ctx, copies[:1])
-	makeRoom := func(ctx context.Context) bool { return m.awaitExpansion(ctx) || m.yieldOldest(ctx) }
+	makeRoom := func(ctx context.Context) bool { return m.awaitExpansion(ctx) || m.mayFit(ctx) && m.yieldOldest(ctx) }
 	return append([]*repository.Repository{m.repo.WhenFull(makeRoom)}, copies[1:]...)
 }
 
@@ -52,6 +52,21 @@ func (m *roomMaker) awaitExpansion(ctx context.Context) bool {
 		m.Log.Info("Waiting for the full backup volume to be expanded", "timeout", timeout)
 	}
 	return time.Since(m.fullTime) < timeout && backoff.Sleep(ctx, expansionPollInterval)
+}
+
+// mayFit keeps a backup that would fail anyway from taking the older ones with it. Only a physical one knows its size.
+func (m *roomMaker) mayFit(ctx context.Context) bool {
+	progress := m.Report.Status().Progress
+	if progress.Stage != task.StageUploading || progress.Total == 0 {
+		return true
+	}
+	h, err := m.repo.History(ctx, m.Task.Timeline)
+	volume, errVolume := measure(m.Task.Stores[0].Mount)
+	m.failure = errors.Join(err, errVolume)
+	if m.failure == nil && h.CannotMakeRoom(m.Task.Backup.Yielding, progress.Total-progress.Bytes, volume.FreeBytes) {
+		m.failure = errors.New("the remaining backups are kept, because deleting them would not make enough room")
+	}
+	return m.failure == nil
 }
 
 // yieldOldest deletes the first yielding backup that retention can do without, and reports whether there was one.

@@ -28,7 +28,7 @@ func crowded(t *testing.T, ids ...string) site {
 	must(t, err)
 	for i, id := range ids {
 		upload, parts := s.upload(id)
-		_, err := upload.Commit(t.Context(), plan.Manifest{Method: plan.Physical, Time: ago(len(ids) - i), Parts: parts})
+		_, err := upload.Commit(t.Context(), plan.Manifest{Method: plan.Physical, Time: ago(len(ids) - i), Parts: parts, DataSize: backupSize})
 		must(t, errors.Join(err, upload.Close(t.Context())))
 	}
 	fill()
@@ -46,6 +46,9 @@ func (s site) write(r Runner, size int64) (yielded []string, err error) {
 	ctx, room := s.t.Context(), &roomMaker{Runner: r, repo: s.repo, result: &task.BackupResult{}}
 	upload, err := repository.BeginUpload(ctx, room.prepare(ctx, []*repository.Repository{s.repo}), "first", r.Task.Backup.ID, time.Now())
 	must(s.t, err)
+	if r.Task.Backup.Method == plan.Physical {
+		r.begin(task.StageUploading, size)
+	}
 	parts, _, err := upload.Write(ctx, io.LimitReader(rand.Reader, size))
 	if err == nil {
 		_, err = upload.Commit(ctx, plan.Manifest{Method: plan.Physical, Time: time.Now(), Parts: parts})
@@ -65,6 +68,22 @@ func TestOldestScheduledBackupsYieldOnAFullVolume(t *testing.T) {
 		t.Errorf("a backup that is larger than the volume returned %v", err)
 	}
 	s.want("user", "c", "e")
+}
+
+func TestNoBackupYieldsToOneThatCannotFit(t *testing.T) {
+	s := crowded(t, "a", "b", "c", "d")
+	r := s.yielding("huge", "a", "b", "c", "d")
+	r.Task.Backup.Method = plan.Physical
+	if _, err := s.write(r, 8*backupSize); !errors.Is(err, objectstore.ErrFull) {
+		t.Errorf("got %v", err)
+	}
+	s.want("b", "c", "d") // the backup could not even begin beside the first
+
+	r = s.yielding("e", "b", "c", "d")
+	r.Task.Backup.Method = plan.Physical
+	_, err := s.write(r, backupSize*3/2)
+	must(t, err)
+	s.want("c", "d", "e")
 }
 
 func TestJobMakesRoomForItsBackupAndForTheArchive(t *testing.T) {

@@ -14,6 +14,23 @@ func (p Retention) firstAfterYield(h History, full []Manifest, keep map[string]b
 	return max(0, slices.IndexFunc(full, func(b Manifest) bool { return b.Compare(old) > 0 }))
 }
 
+// CannotMakeRoom reports whether data of a size, before compression, would clearly not fit into the free bytes even
+// after all backups that may yield and all binlogs were deleted. It allows for a third more compression than last time.
+func (h History) CannotMakeRoom(yielding []string, dataBytes, freeBytes int64) bool {
+	full := h.usableFullBackups()
+	if len(full) == 0 || full[len(full)-1].DataSize == 0 {
+		return false
+	}
+	last := full[len(full)-1]
+	room := freeBytes + h.bytesArchivedAfter(Manifest{})
+	for _, b := range h.Backups {
+		if b.ID != last.ID && slices.Contains(yielding, b.ID) {
+			room += b.Size()
+		}
+	}
+	return float64(dataBytes)*float64(last.Size())/float64(last.DataSize)*2/3 > float64(room)
+}
+
 // ArchiveReserve returns the bytes that a volume should have free after a backup: as many as were archived between the
 // last two full backups, up to a quarter of the volume. An archiver that had no room has stored less than was written,
 // so it is at least a quarter of the last backup.

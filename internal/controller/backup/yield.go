@@ -30,21 +30,22 @@ func (r *Reconciler) allowYield(ctx context.Context, s *state, pod *backuppod.Po
 		return err
 	}
 	pod.Task.Backup.Yielding = siblings.Yielding(s.backup, pod.Paths[0])
-	// Only the cluster's own storage path is measured. After an expansion has failed to come, for example because of a
-	// quota, waiting again would stop the archive during every backup.
+	// Only the cluster's own storage path is measured.
 	settings, enabled := spec.ForCluster(pod.Cluster)
-	if !enabled || !spec.OnDefaultPVC(settings.StoragePath, pod.Cluster.Name) || len(siblings.Yielded(settings, s.now)) > 0 {
+	if !enabled || !spec.OnDefaultPVC(settings.StoragePath, pod.Cluster.Name) {
 		return nil
 	}
-	grows, err := r.mayGrow(ctx, pod.Cluster)
+	grows, err := r.mayGrow(ctx, pod.Cluster, len(siblings.Yielded(settings, s.now)) > 0)
 	if grows {
 		pod.Task.Backup.ExpansionTimeout = expansionTimeout
 	}
 	return err
 }
 
-// mayGrow reports whether the default PVC is being expanded, or would be if it filled up.
-func (r *Reconciler) mayGrow(ctx context.Context, c *mysqlv1.MySQLCluster) (bool, error) {
+// mayGrow reports whether the default PVC is being expanded, or would be if it filled up. If backups have yielded,
+// an expansion has failed to come, for example because of a quota. Waiting for another that has not begun would stop
+// the archive during every backup.
+func (r *Reconciler) mayGrow(ctx context.Context, c *mysqlv1.MySQLCluster, yielded bool) (bool, error) {
 	pvc, key := &corev1.PersistentVolumeClaim{}, client.ObjectKey{Namespace: c.Namespace, Name: naming.BackupPVC(c.Name)}
 	if err := r.Uncached.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
 		return false, fmt.Errorf("get PVC %s: %w", key.Name, err)
@@ -53,7 +54,7 @@ func (r *Reconciler) mayGrow(ctx context.Context, c *mysqlv1.MySQLCluster) (bool
 	if pvc.Status.Phase == corev1.ClaimBound && pvc.Status.Capacity.Storage().Cmp(*size) < 0 {
 		return true, nil
 	}
-	if pvc.Labels[naming.LabelBackupOf] == "" || size.Cmp(spec.MaxVolumeSize(c)) >= 0 {
+	if yielded || pvc.Labels[naming.LabelBackupOf] == "" || size.Cmp(spec.MaxVolumeSize(c)) >= 0 {
 		return false, nil
 	}
 	blocker, err := kube.ExpansionBlocker(ctx, r.Uncached, pvc)
