@@ -23,7 +23,7 @@ func (v View) delayOf(primary Report, i Instance) delay {
 	r, _ := i.Report.Get()
 	sets, _ := r.GTID.Get()
 	switch w := primary.LongWrite; {
-	case v.isTooLong(w.Running) && !v.endsStatements(primary) && !commitsWait(primary): // those have rules of their own
+	case v.awaitsStatement(primary):
 		return delayRunningStatement
 	case behind && i.blocked():
 		return delayBlocked
@@ -34,6 +34,12 @@ func (v View) delayOf(primary Report, i Instance) delay {
 		return delayBacklog
 	}
 	return noDelay
+}
+
+// awaitsStatement reports whether a statement on the primary would outlast any switchover. Commits that wait have rules
+// of their own.
+func (v View) awaitsStatement(primary Report) bool {
+	return v.isTooLong(primary.LongWrite.Running) && !v.endsStatements(primary) && !commitsWait(primary)
 }
 
 // updateAwaits reports whether a rolling update waits for a replica to come closer still. Commits are delayed

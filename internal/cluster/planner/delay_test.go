@@ -35,3 +35,19 @@ func TestUpdateAwaitsReplicaWellWithinTimeout(t *testing.T) {
 		"after an aborted switchover":       {next(outdated, withCooldown(abortSwitchover(sample(outdated), ""))), whyCooldown},
 	}.check(t)
 }
+
+func TestReadersAreSparedWhileTheSwitchoverAwaitsAStatement(t *testing.T) {
+	blocked := func(v *View) {
+		v.Instances[0].Leaving = true
+		for n := 1; n < len(v.Instances); n++ {
+			report(n, func(r *Report) {
+				r.Blocked, r.CatchUp = true, Of(time.Minute)
+				r.GTID.value.Received = gtid.MustParse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-9")
+			})(v)
+		}
+	}
+	running := report(0, func(r *Report) { r.LongWrite.Running = time.Minute })
+	if !sample(blocked).awaitsAppliers() || sample(blocked, running).awaitsAppliers() {
+		t.Error("readers must be killed only if nothing else delays the switchover")
+	}
+}

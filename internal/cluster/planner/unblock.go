@@ -45,6 +45,10 @@ func (v View) lacksSwitchoverTarget() bool {
 	if !live || !v.HA.Opened || !leaving(p, r) && !p.Outdated {
 		return false
 	}
+	// Killing a reader does not help while the switchover waits for something else.
+	if v.inSwitchoverCooldown(p, r) || v.awaitsStatement(r) {
+		return false
+	}
 	targets, enough := autoSwitchoverTargets(v, r)
 	return enough && len(targets) == 0
 }

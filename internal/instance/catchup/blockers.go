@@ -24,6 +24,7 @@ const blockersQuery = `WITH workers AS (SELECT THREAD_ID FROM performance_schema
 			JOIN performance_schema.metadata_locks wanted ON wanted.OWNER_THREAD_ID = workers.THREAD_ID AND wanted.LOCK_STATUS = 'PENDING'
 			JOIN performance_schema.metadata_locks held ON held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_TYPE = wanted.OBJECT_TYPE
 				AND held.OBJECT_SCHEMA <=> wanted.OBJECT_SCHEMA AND held.OBJECT_NAME <=> wanted.OBJECT_NAME
+				AND (wanted.LOCK_TYPE NOT IN ('SHARED_READ', 'SHARED_WRITE') OR held.LOCK_TYPE NOT IN ('SHARED', 'SHARED_HIGH_PRIO', 'SHARED_READ', 'SHARED_WRITE'))
 		UNION SELECT BLOCKING_THREAD_ID FROM workers JOIN performance_schema.data_lock_waits ON REQUESTING_THREAD_ID = workers.THREAD_ID
 	) holders USING (THREAD_ID)
 	WHERE NAME = 'thread/sql/one_connection' AND PROCESSLIST_USER IS NOT NULL`
