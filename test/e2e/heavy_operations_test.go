@@ -38,6 +38,18 @@ func TestHeavyOperations(t *testing.T) {
 	})
 }
 
+// The writers do not pause, so they outrun the replicas on most machines.
+func TestHeavyOperationsRestartUnderManyWriters(t *testing.T) {
+	l := createLoaded(t, manifest(t, namespace(t), "heavy"), "-only", "update", "-clients", "48")
+	p := install(t, l.c)
+	l.underLoad(t, func(*framework.Load) {
+		p.shows(t, []string{"All instances are restarted"}, "restart", "--timeout", heavyTimeout.String())
+	})
+	if now := read(t, l.c); now.Status.HA.Primary == l.c.Status.HA.Primary {
+		t.Errorf("%s is still the primary", now.Status.HA.Primary)
+	}
+}
+
 // restoreTable restores a table that TPC-C keeps changing. The lock gives it a known content at a known time.
 func (l loaded) restoreTable(t *testing.T) {
 	fields := strings.Fields(l.app.write(t, "LOCK TABLES customer READ; CHECKSUM TABLE customer; SELECT DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%T.%fZ')"))
