@@ -221,6 +221,11 @@ type ClusterRestoreStatus struct {
 	// +optional
 	Finding string `json:"finding,omitempty"`
 
+	// accepted is the finding that was accepted. Once the instances have stopped, the restore no longer needs the annotation.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Accepted string `json:"accepted,omitempty"`
+
 	// progress of the step.
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`

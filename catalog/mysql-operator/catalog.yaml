@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a487f2ec98a1405d1c02808f2f7c249e2d09da226abc1d6ea160bf123e1e8236
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e714652ded03fe36b8ce3829eac0e9de90c892ecd4d0b891ff8615b7ce2be798
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6714,7 +6714,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a487f2ec98a1405d1c02808f2f7c249e2d09da226abc1d6ea160bf123e1e8236
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e714652ded03fe36b8ce3829eac0e9de90c892ecd4d0b891ff8615b7ce2be798
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

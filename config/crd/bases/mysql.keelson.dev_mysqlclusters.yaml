@@ -5243,6 +5243,11 @@ spec:
               restore:
                 description: restore is the progress of the most recent restore.
                 properties:
+                  accepted:
+                    description: accepted is the finding that was accepted. Once the
+                      instances have stopped, the restore no longer needs the annotation.
+                    maxLength: 64
+                    type: string
                   attempts:
                     description: attempts is the number of Jobs that have failed.
                     format: int32

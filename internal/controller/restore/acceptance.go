@@ -34,6 +34,13 @@ func (s *state) unaccepted(job taskpod.Observation) Unaccepted {
 	return Unaccepted{result.Finding, result.Finding.Request(kind, object.GetNamespace(), object.GetName())}
 }
 
+// recordAcceptance lets the restore finish if its MySQLRestore is deleted after the instances have stopped.
+func (t transition) recordAcceptance() {
+	if t.restore.Accepted = ""; t.Unaccepted.ID == "" {
+		t.restore.Accepted = t.Job.Status.Restore.Finding.ID
+	}
+}
+
 func (t transition) askUser() {
 	t.say(t.Unaccepted.Request)
 	t.restore.Finding, t.restore.Progress = t.Unaccepted.ID, nil

@@ -217,6 +217,7 @@ func (t transition) prepare() {
 		Timeline: result.Timeline, GTIDSet: result.GTIDSet, Database: result.Database, Owner: result.Owner,
 		DataBytes: result.DataBytes, Warning: kube.Truncate(result.Warning, maxMessage), Timing: taskpod.Timing(result.Timing),
 	}
+	t.recordAcceptance()
 	switch {
 	case r.Name != "" && result.DataBytes+cloneOverhead > t.VolumeBytes:
 		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and create the "+
@@ -330,7 +331,7 @@ const (
 
 // load follows a Job that is replaced while the first instance needs it.
 func (t transition) load() {
-	if t.Unaccepted.ID != "" { // it may have started from another backup
+	if id := t.Unaccepted.ID; id != "" && id != t.restore.Accepted { // it may have started from another backup
 		t.restore.Source = ""
 		t.askUser()
 		return
@@ -338,6 +339,7 @@ func (t transition) load() {
 	t.restartHandover()
 	switch {
 	case t.served():
+		t.restore.Accepted = t.Job.Status.Restore.Finding.ID
 		// Unlike a restore, another clone of a site has a later set.
 		t.restore.Point.GTIDSet = t.Job.Status.Restore.GTIDSet
 		if origin := t.status.Origin; origin != nil {

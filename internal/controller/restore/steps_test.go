@@ -130,6 +130,19 @@ func TestUnacceptedRestoreEndsInSpiteOfAnUnreachableJob(t *testing.T) {
 	}
 }
 
+func TestAcceptanceOutlivesItsAnnotationOnceTheInstancesHaveStopped(t *testing.T) {
+	f := serving()
+	f.Job.Status.Restore.Finding.ID = "tables-1"
+	status := inPlace(mysqlv1.RestoreLoading)
+	status.Restore.Accepted = Advance(inPlace(mysqlv1.RestorePreparing), f).Restore.Accepted
+	for id, waits := range map[string]bool{"tables-1": false, "tables-2": true} {
+		f.Job.Status.Restore.Finding.ID, f.Unaccepted.ID = id, id
+		if got := Advance(status, f).Restore; (got.Finding != "") != waits || (got.Source == "") != waits {
+			t.Errorf("with the finding %s: %+v", id, got)
+		}
+	}
+}
+
 func TestLoadingSaysWhatItWaitsFor(t *testing.T) {
 	status := inPlace(mysqlv1.RestoreLoading)
 	status.HA.Bootstrapping = "db-0"

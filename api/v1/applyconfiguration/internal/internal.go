@@ -419,6 +419,9 @@ var schemaYAML = typed.YAMLObject(`types:
 - name: com.github.keelson-dev.mysql-operator.api.v1.ClusterRestoreStatus
   map:
     fields:
+    - name: accepted
+      type:
+        scalar: string
     - name: attempts
       type:
         scalar: numeric

@@ -27,6 +27,8 @@ type ClusterRestoreStatusApplyConfiguration struct {
 	// finding is set while the verified data may differ from the source's, and waits to be accepted. It is the value for
 	// the annotation mysql.keelson.dev/accept. The message names the tables and the object to annotate.
 	Finding *string `json:"finding,omitempty"`
+	// accepted is the finding that was accepted. Once the instances have stopped, the restore no longer needs the annotation.
+	Accepted *string `json:"accepted,omitempty"`
 	// progress of the step.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
 	// attempts is the number of Jobs that have failed.
@@ -97,6 +99,14 @@ func (b *ClusterRestoreStatusApplyConfiguration) WithMessage(value string) *Clus
 // If called multiple times, the Finding field is set to the value of the last call.
 func (b *ClusterRestoreStatusApplyConfiguration) WithFinding(value string) *ClusterRestoreStatusApplyConfiguration {
 	b.Finding = &value
+	return b
+}
+
+// WithAccepted sets the Accepted field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Accepted field is set to the value of the last call.
+func (b *ClusterRestoreStatusApplyConfiguration) WithAccepted(value string) *ClusterRestoreStatusApplyConfiguration {
+	b.Accepted = &value
 	return b
 }
 
