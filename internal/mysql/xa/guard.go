@@ -80,7 +80,7 @@ func (g Guard) standIn(transactions map[binlog.XID]transaction, last string) (Ou
 	}
 	outcomes := Outcomes{}
 	for xid, t := range transactions {
-		if !isInternal(xid) && (!t.doubtful && !t.patternOnly || t.outcome != binlog.Prepared) {
+		if t.isChecked() {
 			outcomes[xid] = t.outcome
 		}
 	}

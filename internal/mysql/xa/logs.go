@@ -23,6 +23,11 @@ type transaction struct {
 	patternOnly bool
 }
 
+// isChecked reports whether Settle compares the transaction with what mysqld has recovered.
+func (t transaction) isChecked() bool {
+	return !isInternal(t.xid) && (!t.doubtful && !t.patternOnly || t.outcome != binlog.Prepared)
+}
+
 // undoLogs follows the undo logs of prepared transactions, from the tablespaces through the redo log.
 type undoLogs struct {
 	prepared map[address]transaction
