@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e714652ded03fe36b8ce3829eac0e9de90c892ecd4d0b891ff8615b7ce2be798
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d992250cd8e82d5405d8373747b8e61d0cfe1551036433ba11dfd48c2a22e4cc
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -5721,6 +5721,9 @@ properties:
           name: ""
           version: v1
         - kind: Deployment
+          name: ""
+          version: v1
+        - kind: EndpointSlice
           name: ""
           version: v1
         - kind: Event
@@ -6714,7 +6717,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e714652ded03fe36b8ce3829eac0e9de90c892ecd4d0b891ff8615b7ce2be798
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d992250cd8e82d5405d8373747b8e61d0cfe1551036433ba11dfd48c2a22e4cc
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy
