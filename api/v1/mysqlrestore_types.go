@@ -221,7 +221,7 @@ type ClusterRestoreStatus struct {
 	// +optional
 	Finding string `json:"finding,omitempty"`
 
-	// accepted is the finding that was accepted. Once the instances have stopped, the restore no longer needs the annotation.
+	// accepted is the finding that was accepted. Once the instances have stopped, the annotation is no longer needed.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	Accepted string `json:"accepted,omitempty"`

@@ -5126,7 +5126,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d992250cd8e82d5405d8373747b8e61d0cfe1551036433ba11dfd48c2a22e4cc
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d36a81cc8afb865c962f91d67d7a484023d062f50803b0bc65e170b3b8a7f05d
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -6717,7 +6717,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d992250cd8e82d5405d8373747b8e61d0cfe1551036433ba11dfd48c2a22e4cc
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d36a81cc8afb865c962f91d67d7a484023d062f50803b0bc65e170b3b8a7f05d
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

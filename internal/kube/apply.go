@@ -38,14 +38,14 @@ type Kind[T client.Object, C Configuration] struct {
 	New func() T
 	// Extract returns the fields of an object that a field owner owns.
 	Extract func(object T, owner string) (C, error)
+	// Uncached must be true for an object that the cache may not hold. The next read would wait for it there forever.
+	Uncached bool
 }
 
 // Apply applies want with server-side apply and forced ownership, unless the object already has these fields. It
 // returns the object as it was before (with an empty name if it did not exist) and whether it wrote. After a write,
 // want holds the API server's response.
-func Apply[T client.Object, C Configuration](
-	ctx context.Context, c *Client, owner string, kind Kind[T, C], want C, options ...client.ApplyOption,
-) (live T, wrote bool, err error) {
+func Apply[T client.Object, C Configuration](ctx context.Context, c *Client, owner string, kind Kind[T, C], want C) (live T, wrote bool, err error) {
 	live = kind.New()
 	var desired attempt
 	key := types.NamespacedName{Namespace: ptr.Deref(want.GetNamespace(), ""), Name: ptr.Deref(want.GetName(), "")}
@@ -63,7 +63,11 @@ func Apply[T client.Object, C Configuration](
 		}
 	}
 	logr.FromContextOrDiscard(ctx).V(1).Info("Applying object", naming.LogKind, what, "name", key.Name)
-	if err = c.Apply(ctx, want, append(options, client.FieldOwner(owner), client.ForceOwnership)...); err != nil {
+	options := []client.ApplyOption{client.FieldOwner(owner), client.ForceOwnership}
+	if kind.Uncached {
+		options = append(options, client.DisableReadYourWritesConsistency)
+	}
+	if err = c.Apply(ctx, want, options...); err != nil {
 		return live, false, fmt.Errorf("apply %s %s: %w", what, key.Name, err)
 	}
 	c.attempts.Add(desired, true, reapplyAfter)

@@ -5245,7 +5245,7 @@ spec:
                 properties:
                   accepted:
                     description: accepted is the finding that was accepted. Once the
-                      instances have stopped, the restore no longer needs the annotation.
+                      instances have stopped, the annotation is no longer needed.
                     maxLength: 64
                     type: string
                   attempts:

@@ -35,28 +35,28 @@ func (r *Reconciler) allowYield(ctx context.Context, s *state, pod *backuppod.Po
 	if !enabled || !spec.OnDefaultPVC(settings.StoragePath, pod.Cluster.Name) {
 		return nil
 	}
-	grows, err := r.mayGrow(ctx, pod.Cluster, len(siblings.Yielded(settings, s.now)) > 0)
-	if grows {
+	// If backups have yielded, an expansion has failed to come, for example because of a quota. Waiting for another that
+	// has not begun would stop the archive during every backup.
+	begun, possible, err := r.expansion(ctx, pod.Cluster)
+	if begun || possible && len(siblings.Yielded(settings, s.now)) == 0 {
 		pod.Task.Backup.ExpansionTimeout = expansionTimeout
 	}
 	return err
 }
 
-// mayGrow reports whether the default PVC is being expanded, or would be if it filled up. If backups have yielded,
-// an expansion has failed to come, for example because of a quota. Waiting for another that has not begun would stop
-// the archive during every backup.
-func (r *Reconciler) mayGrow(ctx context.Context, c *mysqlv1.MySQLCluster, yielded bool) (bool, error) {
+// expansion reports whether the default PVC is being expanded, and whether it would be if it filled up.
+func (r *Reconciler) expansion(ctx context.Context, c *mysqlv1.MySQLCluster) (begun, possible bool, _ error) {
 	pvc, key := &corev1.PersistentVolumeClaim{}, client.ObjectKey{Namespace: c.Namespace, Name: naming.BackupPVC(c.Name)}
 	if err := r.Uncached.Get(ctx, key, pvc); client.IgnoreNotFound(err) != nil {
-		return false, fmt.Errorf("get PVC %s: %w", key.Name, err)
+		return false, false, fmt.Errorf("get PVC %s: %w", key.Name, err)
 	}
 	size := pvc.Spec.Resources.Requests.Storage()
 	if pvc.Status.Phase == corev1.ClaimBound && pvc.Status.Capacity.Storage().Cmp(*size) < 0 {
-		return true, nil
+		return true, true, nil
 	}
-	if yielded || pvc.Labels[naming.LabelBackupOf] == "" || size.Cmp(spec.MaxVolumeSize(c)) >= 0 {
-		return false, nil
+	if pvc.Labels[naming.LabelBackupOf] == "" || size.Cmp(spec.MaxVolumeSize(c)) >= 0 {
+		return false, false, nil
 	}
 	blocker, err := kube.ExpansionBlocker(ctx, r.Uncached, pvc)
-	return err == nil && blocker == "", err
+	return false, err == nil && blocker == "", err
 }

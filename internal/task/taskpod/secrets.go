@@ -26,8 +26,9 @@ func (r Runner) StoreCredentials(ctx context.Context, pod backuppod.Pod) (versio
 	if want == nil {
 		return "", nil
 	}
-	// The cache holds only the Secrets of clusters, so the next read of another one would wait for it forever.
-	live, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, kube.Secrets(), want, client.DisableReadYourWritesConsistency)
+	secrets := kube.Secrets()
+	secrets.Uncached = want.Labels[naming.LabelCluster] == ""
+	live, _, err := kube.Apply(ctx, r.Client, naming.OwnerBackup, secrets, want)
 	return ptr.Deref(want.ResourceVersion, live.ResourceVersion), err
 }
 

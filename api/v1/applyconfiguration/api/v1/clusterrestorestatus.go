@@ -27,7 +27,7 @@ type ClusterRestoreStatusApplyConfiguration struct {
 	// finding is set while the verified data may differ from the source's, and waits to be accepted. It is the value for
 	// the annotation mysql.keelson.dev/accept. The message names the tables and the object to annotate.
 	Finding *string `json:"finding,omitempty"`
-	// accepted is the finding that was accepted. Once the instances have stopped, the restore no longer needs the annotation.
+	// accepted is the finding that was accepted. Once the instances have stopped, the annotation is no longer needed.
 	Accepted *string `json:"accepted,omitempty"`
 	// progress of the step.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
