@@ -86,8 +86,14 @@ func TestRecoveryThatMayDifferIsNotLoaded(t *testing.T) {
 	e.accept(e.cluster(), renumbered.ID)
 	e.offerRenumbered(mysqlv1.RestoreLoading, "")
 
+	// The acceptance is stored, so the annotation is no longer needed.
+	e.accept(e.cluster(), "")
+	if e.offerRenumbered(mysqlv1.RestoreLoading, ""); e.cluster().Status.Restore.Source == "" {
+		t.Error("the accepted data is no longer offered to the first instance")
+	}
+
 	// A Job that replaces the first one can have another finding.
-	e.accept(e.cluster(), "tables-00000000")
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) { s.Restore.Accepted = "tables-00000000" })
 	if e.offerRenumbered(mysqlv1.RestoreLoading, command); e.cluster().Status.Restore.Source != "" {
 		t.Error("the data is still offered to the first instance")
 	}
