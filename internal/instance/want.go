@@ -31,7 +31,9 @@ func (m *Manager) wantPrimary(rec marker.Record) role.Primary {
 	feed := feedOf(rec.Order, m.cfg.Paths)
 	// If the node was reset after the election, before the relay log was applied, another member may have more.
 	open := (rec.Order.Open || feed.Host != "") && !rec.RelayLogSuspect && m.isolation.closed == ""
-	want := role.Primary{WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain, Feed: feed, Donor: m.isDonor()}
+	want := role.Primary{
+		Epoch: rec.Order.Epoch, WaitFor: int(rec.Order.WaitFor), Open: open, Drain: rec.Order.Drain, Feed: feed, Donor: m.isDonor(),
+	}
 	for _, member := range rec.Order.Members {
 		ordinal, ok := naming.Ordinal(m.cfg.Cluster, member.Name)
 		if !ok || member.Name == m.cfg.Instance {

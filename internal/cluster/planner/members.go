@@ -160,8 +160,7 @@ const reseedAfter = time.Minute
 // could be acknowledged. The primary reopens as soon as the clone holds its barrier.
 func reseed(v View) (Decision, bool) {
 	p, r, _ := v.primary()
-	if !v.HA.Opened || r.State != StateRunning || slices.ContainsFunc(v.Instances, v.isReplicating) ||
-		!slices.ContainsFunc(v.Instances, v.wantsClone) {
+	if !v.HA.Opened || r.State != StateRunning || !v.needsPrimaryAsDonor(r) {
 		return Decision{}, false
 	}
 	for _, m := range v.HA.InSync {
@@ -178,6 +177,13 @@ func reseed(v View) (Decision, bool) {
 		}, true
 	}
 	return Decision{}, false
+}
+
+// needsPrimaryAsDonor reports whether an instance must be cloned from the primary: no replica replicates, or the clone
+// has begun there because the replicas lagged.
+func (v View) needsPrimaryAsDonor(primary Report) bool {
+	begun := primary.Donating && !primary.BackupLease
+	return slices.ContainsFunc(v.Instances, v.wantsClone) && (begun || !slices.ContainsFunc(v.Instances, v.isReplicating))
 }
 
 // staysLost reports whether a member is not expected to return on its own.

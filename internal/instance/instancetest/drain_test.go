@@ -27,6 +27,7 @@ var drainScenarios = []scenario{
 	{"only a router's idle sessions are closed, and an abort reopens", drainClosesOnlyIdleSessions},
 	{"a router's sessions cannot prolong a drain", drainEndsAtItsDeadline},
 	{"a router's sessions are not drained without instrumentation", drainNeedsInstrumentation},
+	{"a drained primary ignores an order to reopen that arrives after a failover", lateOrderToReopen},
 	{"the primary crashes while it drains a router's sessions", crashDuringADrain},
 }
 
@@ -205,6 +206,25 @@ func drainNeedsInstrumentation(w *world) {
 	w.eventually("the drain is skipped", func() bool { return w.instances[w.ha.primary].logged("does not record transactions") })
 	w.openAll()
 	w.admin(w.ha.primary).exec(fmt.Sprintf(consumer, "YES"))
+}
+
+// lateOrderToReopen: the order waited in the socket of a paused node. The old primary would serve stale reads.
+func lateOrderToReopen(w *world) {
+	old, others := w.ha.primary, w.closeGently()
+	w.cas(func(h *ha) { h.open = true })
+	late := w.primaryOrder()
+	w.stopReceivers(others...)
+	w.promote(others[0], others[1])
+	w.order(old, late)
+	s := w.await(old, "it has carried out the order", func(s *wire.Snapshot) bool {
+		return s.GetServer().GetOpen() || strings.Contains(s.GetWhy(), "knows of a later election")
+	})
+	if s.GetServer().GetOpen() {
+		w.t.Error("the old primary has reopened")
+	}
+	w.sendReplica(old)
+	w.grow(old)
+	w.equal()
 }
 
 // crashDuringADrain is an ordinary failover.

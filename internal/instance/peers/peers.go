@@ -172,7 +172,7 @@ func (c *Client) Ask(ctx context.Context, instance string) (role.Answer, error) 
 	a := role.Answer{
 		ClusterUID: reply.GetMarker().GetClusterUid(), Incarnation: reply.GetMarker().GetIncarnation(),
 		SourceUUID: reply.GetSourceUuid(), Primary: reply.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY,
-		Locked: reply.GetLocked(), RelayLogSuspect: reply.GetMarker().GetDoubt(),
+		Locked: reply.GetLocked(), RelayLogSuspect: reply.GetMarker().GetDoubt(), Epoch: reply.GetMarker().GetEpoch(),
 	}
 	var invalid error
 	a.Executed, invalid = gtid.Parse(reply.GetGtid().GetExecuted())

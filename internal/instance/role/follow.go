@@ -30,10 +30,8 @@ func (p *pass) follow(want Primary) error {
 			return err
 		}
 	}
-	if !m.opened {
-		if err := p.everyMemberHolds(want); err != nil {
-			return err
-		}
+	if err := p.mayOpen(want); err != nil {
+		return err
 	}
 	if want.WaitFor > 0 && !p.st.SourceStatus {
 		return PendingError{For: "not open yet: commits would not wait for acknowledgements"}

@@ -8,8 +8,6 @@ import (
 	"fmt"
 	"slices"
 	"strconv"
-	"strings"
-	"sync"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
@@ -427,10 +425,8 @@ func (p *pass) open(want Primary) error {
 	if err := p.unblockWrites(); err != nil {
 		return err
 	}
-	if !p.Memory.opened {
-		if err := p.everyMemberHolds(want); err != nil {
-			return err
-		}
+	if err := p.mayOpen(want); err != nil {
+		return err
 	}
 	p.noticeClosed()
 	if err := p.openForWrites(want); err != nil {
@@ -485,53 +481,4 @@ func (p *pass) disconnectClients(ctx context.Context) error {
 		return err
 	}
 	return p.DB.KillClientSessions(ctx)
-}
-
-// everyMemberHolds is the condition for opening (HA rules B3, C11). Each member must report that it has this server's
-// executed set and that its receiver is connected here, and this server must see that connection. The server is closed,
-// so its set does not change.
-func (p *pass) everyMemberHolds(want Primary) error {
-	missing := make([]string, len(want.Peers))
-	var asking sync.WaitGroup
-	for i, peer := range want.Peers {
-		asking.Go(func() {
-			if why := p.memberLacks(peer); why != "" {
-				missing[i] = peer.Name + " " + why
-			}
-		})
-	}
-	asking.Wait()
-	if missing = slices.DeleteFunc(missing, func(why string) bool { return why == "" }); len(missing) > 0 {
-		slices.Sort(missing)
-		return PendingError{For: "not open yet: " + strings.Join(missing, "; ")}
-	}
-	if want.WaitFor > 0 && (!p.st.SourceStatus || p.st.Clients < want.WaitFor) {
-		return PendingError{For: fmt.Sprintf("not open yet: %d members must acknowledge, but %d do", want.WaitFor, p.st.Clients)}
-	}
-	return nil
-}
-
-func (p *pass) memberLacks(peer Peer) string {
-	a, err := p.Asker.Ask(p.ctx, peer.Name)
-	switch {
-	case err != nil:
-		return "is not responding"
-	case a.ClusterUID != p.ClusterUID:
-		return "belongs to another cluster"
-	case a.Incarnation != peer.Incarnation:
-		return "has a different incarnation"
-	case !a.Known:
-		return "cannot report its GTID set"
-	case !a.Held.Contains(p.st.Executed):
-		// The missing set is only logged: it changes with every pass, and the message is stored in the cluster's status.
-		p.Log.V(1).Info("A member lacks transactions", "member", peer.Name, "gtid", p.st.Executed.Subtract(a.Held).String())
-		return "lacks transactions"
-	case a.SourceUUID != p.st.ServerUUID || !p.hasDumpThread(peer.Account):
-		return "is not connected to this server"
-	}
-	return ""
-}
-
-func (p *pass) hasDumpThread(account string) bool {
-	return slices.ContainsFunc(p.st.DumpThreads, func(d mysql.Session) bool { return d.User == account })
 }

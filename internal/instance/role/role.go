@@ -49,6 +49,8 @@ func (e RestoredError) Error() string {
 type Answer struct {
 	ClusterUID  string
 	Incarnation string
+	// Epoch is that of its stored order.
+	Epoch int64
 	// Primary is true if it was ordered to be primary.
 	Primary bool
 	// Held is everything that it has or, as the primary, is about to commit. Known is false if it could not report that.

@@ -25,6 +25,7 @@ type Peer struct {
 
 // Primary is the desired state of a primary.
 type Primary struct {
+	Epoch   int64
 	Peers   []Peer // the member list without this instance
 	WaitFor int
 	Open    bool

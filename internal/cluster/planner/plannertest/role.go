@@ -34,7 +34,7 @@ func (s *server) primaryStep(m *planner.Marker) time.Duration {
 	case !s.isPrimary:
 		s.isPrimary, d.wasPrimary = true, true
 	case !m.Open && s.open:
-		s.open, s.opened = false, s.opened && m.Drain // only a drained primary may reopen without a new check
+		s.open, s.opened = false, s.opened && m.Drain // only a drained primary may reopen without all members
 		s.i.changed()
 	case !m.Open && !m.Drain && s.waits():
 		// A waiting commit blocks super_read_only, and only killing the process ends it (HA rule B6).
@@ -97,13 +97,25 @@ func (s *server) openIfReady(m *planner.Marker) time.Duration {
 	if !m.Open || s.open {
 		return i.nextCheck()
 	}
-	if !s.opened && !s.everyMemberHolds(m) && !s.w.Bug.OpensEarly {
+	if !s.mayOpen(m) {
 		return poll / 2
 	}
 	s.open, s.opened = true, true
 	s.w.opened(s)
 	i.changed()
 	return i.nextCheck()
+}
+
+func (s *server) mayOpen(m *planner.Marker) bool {
+	if s.opened {
+		return !slices.ContainsFunc(m.Members, func(member planner.Member) bool { return s.i.hearsOfLaterEpoch(m, member.Name) })
+	}
+	return s.everyMemberHolds(m) || s.w.Bug.OpensEarly
+}
+
+func (i *Instance) hearsOfLaterEpoch(m *planner.Marker, from string) bool {
+	o := i.ask(from)
+	return o != nil && o.disk.marker.ClusterUID == m.ClusterUID && o.disk.marker.Epoch > m.Epoch
 }
 
 func (s *server) everyMemberHolds(m *planner.Marker) bool {
@@ -169,10 +181,7 @@ func (i *Instance) nextCheck() time.Duration {
 // peersConfirm reports whether all other members of the stored list confirm this primary, and no reachable instance
 // has a higher epoch.
 func (i *Instance) peersConfirm(m *planner.Marker) bool {
-	deposed := slices.ContainsFunc(i.w.Instances, func(o *Instance) bool {
-		theirs := &o.disk.marker
-		return i.ask(o.Name) == o && theirs.ClusterUID == m.ClusterUID && theirs.Epoch > m.Epoch
-	})
+	deposed := slices.ContainsFunc(i.w.Instances, func(o *Instance) bool { return i.hearsOfLaterEpoch(m, o.Name) })
 	return !deposed && !slices.ContainsFunc(m.Members, func(member planner.Member) bool {
 		return member != i.member() && !i.confirmedBy(m, member)
 	})

@@ -122,6 +122,14 @@ func TestAcceptedLossMakesNoSecondPrimary(t *testing.T) {
 	t.Log(counts)
 }
 
+func TestRareScenarios(t *testing.T) {
+	for name, seed := range map[string]uint64{"lagging donors": 9334, "rebuilding donors": 26223, "paused reopening": 53677} {
+		if r := plannertest.Play(plannertest.Draw(seed), plannertest.Options{}); r.Err != nil {
+			t.Errorf("%s: %v", name, r.Err)
+		}
+	}
+}
+
 func TestRareSiteScenarios(t *testing.T) {
 	for name, seed := range map[string]uint64{"aborted drain": 19065, "hidden primary": 24086, "restored status": 63843} {
 		if r := plannertest.Play(plannertest.Draw(seed).Site(), plannertest.Options{}); r.Err != nil {
