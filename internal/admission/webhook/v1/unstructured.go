@@ -62,8 +62,10 @@ func read(object *unstructured.Unstructured) (*mysqlv1.MySQLCluster, error) {
 		return nil, refuse(object.GetName(), field.ErrorList{field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())})
 	}
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName(), Annotations: object.GetAnnotations()},
-		Spec:       *spec,
+		ObjectMeta: metav1.ObjectMeta{
+			Namespace: object.GetNamespace(), Name: object.GetName(), Labels: object.GetLabels(), Annotations: object.GetAnnotations(),
+		},
+		Spec: *spec,
 	}
 	// Without the version of the data, every change of the series would be rejected.
 	if data, _, _ := unstructured.NestedString(object.Object, "status", "mysql", "version"); data != "" {

@@ -69,3 +69,15 @@ func TestWebhookComparesTheVersionWithTheStatus(t *testing.T) {
 		t.Errorf("the previous series: %v", err)
 	}
 }
+
+func TestWebhookComparesInheritedLabelsWithTheObject(t *testing.T) {
+	tracked := map[string]any{"labels": map[string]any{"app.kubernetes.io/instance": "shop"}}
+	object := &unstructured.Unstructured{Object: map[string]any{
+		"metadata": map[string]any{"name": "db", "labels": tracked["labels"]},
+		"spec":     map[string]any{"version": "9.7.4", "storage": map[string]any{"size": "2Gi"}, "inheritedMetadata": tracked},
+	}}
+	_, err := unstructuredValidator{newValidator()}.ValidateCreate(t.Context(), object)
+	if err == nil || !strings.Contains(err.Error(), "podTemplate.labels") {
+		t.Errorf("got %v, want a refusal with the remedy", err)
+	}
+}
