@@ -144,9 +144,15 @@ func (w replicated) testDeletionWithoutPrimary(t *testing.T, g *gomega.WithT) {
 	open := session(t, w.mysqld, "sleeper", password)
 	must(t, w.as(t, "sleeper", password, "ALTER USER USER() IDENTIFIED BY 'its own'"))
 
-	w.failOver(t)
+	// The primary opens before the cluster has woken.
+	waking := func(status string) {
+		must(t, w.Status().Patch(t.Context(), w.cluster(), client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))))
+	}
+	waking(`{"ha":{"opened":true},"scaling":{"step":"Waking"}}`)
 	w.awaitDropped(t, "sleeper")
 	eventually(t, open).ShouldNot(gomega.Succeed())
+	waking(`{"scaling":null}`)
+	w.failOver(t)
 	w.reports(t, again, mysqlv1.ReasonApplied)
 	w.check(t, "again")
 	g.Expect(w.as(t, "again", leaked, "DO 1")).To(isDenied())

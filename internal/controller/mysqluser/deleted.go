@@ -5,7 +5,6 @@ package mysqluser
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strings"
 	"time"
@@ -17,9 +16,12 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/builder"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/controller"
+	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
+	"sigs.k8s.io/controller-runtime/pkg/predicate"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -30,8 +32,11 @@ import (
 
 // This file drops the accounts of recorded deletions once their cluster has a primary, and again after a restore.
 
-// dropInterval is the delay between attempts.
-const dropInterval = 2 * time.Second
+// The delays between attempts. An account works from the opening of a primary until the next one.
+const (
+	openingInterval = 100 * time.Millisecond
+	dropInterval    = 2 * time.Second
+)
 
 func setupDropper(mgr ctrl.Manager, k kind) error {
 	const concurrency = 4
@@ -42,8 +47,9 @@ func setupDropper(mgr ctrl.Manager, k kind) error {
 		}
 		return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: secret.GetNamespace(), Name: name}}}
 	})
+	changed := predicate.Or(sqlobject.PrimaryChanged(), predicate.Predicate(predicate.Funcs{UpdateFunc: openingChanged}))
 	b := ctrl.NewControllerManagedBy(mgr).Named("deleteduser").
-		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(sqlobject.PrimaryChanged())).Watches(&corev1.Secret{}, toCluster)
+		For(&mysqlv1.MySQLCluster{}, builder.WithPredicates(changed)).Watches(&corev1.Secret{}, toCluster)
 	return leader.Complete(mgr, b, controller.Options{MaxConcurrentReconciles: concurrency, ReconciliationTimeout: kube.ReconcileTimeout}, dropper{k})
 }
 
@@ -56,18 +62,40 @@ func (d dropper) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Resu
 	if err := d.Client.Get(ctx, request.NamespacedName, cluster); err != nil || cluster.DeletionTimestamp != nil {
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
-	primary, err := d.PrimaryOf(cluster.Name, cluster)
-	if _, unavailable := errors.AsType[*sqlobject.NotReadyError](err); unavailable {
+	if !isOpening(cluster) {
 		return ctrl.Result{}, nil
 	}
+	err := d.updateRecord(ctx, request.NamespacedName, func(r record) (deletions, error) {
+		if !slices.ContainsFunc(r.deletions, func(one deletion) bool { return one.isDue(cluster.Status.HA.ClusterUID) }) {
+			return r.deletions, nil
+		}
+		primary, err := d.RecordedPrimary(cluster)
+		if err != nil {
+			return r.deletions, err
+		}
+		return d.dropAll(ctx, primary, r.deletions)
+	})
 	if err == nil {
-		err = d.updateRecord(ctx, request.NamespacedName, func(r record) (deletions, error) { return d.dropAll(ctx, primary, r.deletions) })
+		return ctrl.Result{}, nil
 	}
-	if err != nil {
-		ctrl.LoggerFrom(ctx).V(1).Info("Retrying to drop the accounts of deleted MySQLUsers", "err", err.Error())
-		return ctrl.Result{RequeueAfter: dropInterval}, nil
+	ctrl.LoggerFrom(ctx).V(1).Info("Retrying to drop the accounts of deleted MySQLUsers", "err", err.Error())
+	if code := status.Code(err); code == codes.FailedPrecondition || code == codes.Unavailable {
+		return ctrl.Result{RequeueAfter: openingInterval}, nil
 	}
-	return ctrl.Result{}, nil
+	return ctrl.Result{RequeueAfter: dropInterval}, nil
+}
+
+// isOpening reports whether the primary accepts writes or is about to. Other account changes also wait until the status
+// shows that, and until a cluster has woken or is restored, which can take minutes.
+func isOpening(c *mysqlv1.MySQLCluster) bool {
+	stays := operation.Of(c, time.Time{}).Has(operation.Hibernation, operation.Following)
+	return c.Status.HA != nil && c.Status.HA.Opened && !stays && c.Annotations[naming.AnnotationPaused] != "true"
+}
+
+func openingChanged(e event.UpdateEvent) bool {
+	before, known := e.ObjectOld.(*mysqlv1.MySQLCluster)
+	after, alsoKnown := e.ObjectNew.(*mysqlv1.MySQLCluster)
+	return known && alsoKnown && isOpening(before) != isOpening(after)
 }
 
 // dropAll returns the updated list. It begins with the newest deletions, whose accounts a restore has most likely

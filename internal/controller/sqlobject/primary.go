@@ -21,6 +21,11 @@ func (d Dependencies) PrimaryOf(name string, cluster *mysqlv1.MySQLCluster) (Pri
 	if cause := unavailable(name, cluster); cause != "" {
 		return Primary{}, &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}
 	}
+	return d.RecordedPrimary(cluster)
+}
+
+// RecordedPrimary returns the primary in status.ha, which refuses requests unless it is open.
+func (d Dependencies) RecordedPrimary(cluster *mysqlv1.MySQLCluster) (Primary, error) {
 	ha := cluster.Status.HA
 	accounts, err := d.Instances.Accounts(instances.Key{Namespace: cluster.Namespace, Cluster: cluster.Name, Instance: ha.Primary})
 	return Primary{Cluster: cluster, Term: &wire.PrimaryTerm{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch}, Accounts: accounts}, err
