@@ -96,6 +96,8 @@ func headline(c *mysqlv1.MySQLCluster, problems []string) string {
 		return ""
 	case len(abnormalConditions(c)) > 0:
 		return fmt.Sprintf("%s is %s; %s.", c.Name, c.Status.Phase, primaryNow(c))
+	case c.Status.Restore != nil && c.Status.Restore.Finding != "":
+		return fmt.Sprintf("%s is %s, and its restore waits for you: %s", c.Name, c.Status.Phase, c.Status.Restore.Message)
 	case len(problems) > 0:
 		return fmt.Sprintf("%s is %s, but its client sessions need attention.", c.Name, c.Status.Phase)
 	case reasonsOfInstances(c) != "":
@@ -118,6 +120,8 @@ func primaryNow(c *mysqlv1.MySQLCluster) string {
 func stepInProgress(c *mysqlv1.MySQLCluster, now time.Time) []string {
 	switch ha, r := haStatus(c), c.Status.Restore; {
 	case ha.Step == "" || c.Status.ImportStep() == mysqlv1.ImportCopying:
+		return nil
+	case r != nil && r.Finding != "": // the conditions have the command
 		return nil
 	case r != nil && !ha.Bootstrapped:
 		return []string{"Restore: " + strings.TrimSuffix(restoreProgress(r), ".") + "."}

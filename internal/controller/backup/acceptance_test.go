@@ -58,6 +58,9 @@ func TestInPlaceRestoreThatMayDifferWaitsWhileTheClusterServes(t *testing.T) {
 	e.offerRenumbered(mysqlv1.RestorePreparing, command)
 	e.want(undo().Status.Conditions, mysqlv1.ConditionComplete, mysqlv1.ReasonAcceptanceRequired, renumbered.Message)
 	e.wantEvent("Warning AcceptanceRequired")
+	if stage := undo().Status.Progress.Stage; stage != task.StageAwaitingAcceptance {
+		t.Errorf("the stage is %s", stage)
+	}
 
 	e.accept(undo(), "tables-00000000")
 	e.clock.SetTime(e.clock.Now().Add(finding.Timeout - time.Minute))

@@ -18,6 +18,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/kube/runrecord"
+	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
 // report is the state of a MySQLRestore.
@@ -141,6 +142,17 @@ func (r *Reconciler) begin(ctx context.Context, s *state, restore *mysqlv1.MySQL
 	return progressOf(*status, nil), r.store(ctx, s, *status)
 }
 
+// stageOf returns the progress of the Job, or the step if the Job has done its work.
+func stageOf(r *mysqlv1.ClusterRestoreStatus, job *mysqlv1.Progress) *mysqlv1.Progress {
+	switch {
+	case r.Finding != "":
+		return &mysqlv1.Progress{Stage: task.StageAwaitingAcceptance}
+	case r.Step != mysqlv1.RestorePreparing:
+		return &mysqlv1.Progress{Stage: string(r.Step)}
+	}
+	return job
+}
+
 func apply(restore *mysqlv1.MySQLRestore, result report, s *state, now time.Time) {
 	status := &restore.Status
 	status.Phase, status.Progress = result.phase, nil
@@ -153,9 +165,7 @@ func apply(restore *mysqlv1.MySQLRestore, result report, s *state, now time.Time
 		if status.StartTime == nil {
 			status.StartTime = new(metav1.NewTime(now))
 		}
-		if status.Progress = s.progress; s.cluster.Status.Restore.Step != mysqlv1.RestorePreparing {
-			status.Progress = &mysqlv1.Progress{Stage: string(s.cluster.Status.Restore.Step)}
-		}
+		status.Progress = stageOf(s.cluster.Status.Restore, s.progress)
 	case mysqlv1.OperationCompleted:
 		complete.Status, status.GTIDSet = metav1.ConditionTrue, s.cluster.Status.Restore.Point.GTIDSet
 		status.CompletionTime = new(metav1.NewTime(now))
