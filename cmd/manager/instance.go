@@ -124,7 +124,7 @@ func instanceConfig() (instance.Config, error) {
 	}
 	extra, _ := strconv.ParseUint(os.Getenv(naming.EnvExtraGrace), 10, 31) // 0 if unset, and the maximum if too large
 	cfg.Timeouts.ExtraGrace = time.Duration(extra) * time.Second
-	cfg.Version = version
+	cfg.Version, cfg.OwnerUID = version, os.Getenv(naming.EnvOwnerUID)
 	cfg.Components, cfg.Room = instanceComponents(cfg)
 	cfg.BootID, errs[1] = instance.ReadBootID(os.Getenv(naming.EnvPodUID))
 	return cfg, errors.Join(errs[:]...)

@@ -31,6 +31,8 @@ type Config struct {
 	MemoryLimit     int64
 	// PeerAddress returns host:port of another instance's manager.
 	PeerAddress func(instance string) string
+	// OwnerUID is the UID of the MySQLCluster that created the pod.
+	OwnerUID string
 	// BootID changes with each node boot and each new pod; see ReadBootID. If it differs from the stored one, writes that
 	// were not synced may be lost.
 	BootID string

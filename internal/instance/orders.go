@@ -205,6 +205,7 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 		if err := marker.AcceptRole(r, order); err != nil {
 			return r, err
 		}
+		r.OwnerUID = m.cfg.OwnerUID
 		return r.WithRole(order), nil
 	})
 	if errors.Is(err, marker.ErrNotStored) && order.GetRole() == wire.Role_ROLE_FENCED {

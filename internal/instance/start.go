@@ -102,9 +102,10 @@ func (m *Manager) needsLogs(rec marker.Record) bool {
 	return true
 }
 
-// peersConfirm asks the peers to confirm the primary role when the operator has not.
+// peersConfirm asks the peers to confirm the primary role when the operator has not. A role from an earlier
+// MySQLCluster always needs the operator, because the present one may have asked for other data.
 func (m *Manager) peersConfirm(ctx context.Context, rec marker.Record) bool {
-	if m.hub.Watched() && time.Since(m.offline.started) < m.cfg.Timeouts.Operator {
+	if rec.OwnerUID != m.cfg.OwnerUID || m.hub.Watched() && time.Since(m.offline.started) < m.cfg.Timeouts.Operator {
 		m.setPhase(wire.State_STATE_OFFLINE, "waiting for the operator to confirm the primary role")
 		return false
 	}

@@ -129,6 +129,7 @@ func environment(cluster *mysqlv1.MySQLCluster) []*corev1ac.EnvVarApplyConfigura
 		fieldEnv(naming.EnvInstance, "metadata.name"),
 		fieldEnv(naming.EnvPodUID, "metadata.uid"),
 		corev1ac.EnvVar().WithName(naming.EnvCluster).WithValue(cluster.Name),
+		corev1ac.EnvVar().WithName(naming.EnvOwnerUID).WithValue(string(cluster.UID)),
 		memory,
 		// In the C locale, a mysql client that a user starts with kubectl exec would drop all input outside ASCII.
 		corev1ac.EnvVar().WithName("LANG").WithValue("C.UTF-8"),

@@ -45,6 +45,7 @@ func templateHash(in Input) (string, error) {
 	cluster := *in.Cluster
 	cluster.Spec.MySQL, cluster.Spec.Resources = mysqlv1.MySQLSpec{}, corev1.ResourceRequirements{}
 	cluster.Spec.Monitoring = mysqlv1.MonitoringSpec{}
+	cluster.UID = "" // a cluster that adopts running pods need not restart them
 	in.Cluster = &cluster
 	template, err := podTemplate(in)
 	if err != nil {

@@ -479,6 +479,30 @@ func TestSoleMemberChecksPeersBeforeResuming(t *testing.T) {
 	})
 }
 
+// A cluster that is created over a retained volume may refuse its data.
+func TestSoleMemberOfAnEarlierClusterWaitsForTheOperator(t *testing.T) {
+	w := newWorld(t, 1)
+	n := w.instances["db-0"]
+	n.setup.Timeouts.Operator = time.Nanosecond
+	w.build(1)
+	restart := func() *wire.Snapshot {
+		before := w.snapshot("db-0").GetManagerId()
+		n.kill()
+		n.start()
+		return w.await("db-0", "it has decided whether to start", func(s *wire.Snapshot) bool {
+			return s.GetManagerId() != before && (s.GetReady() || strings.Contains(s.GetWhy(), "waiting for the operator to confirm"))
+		})
+	}
+	n.setup.OwnerUID = "recreated"
+	if restart().GetReady() {
+		t.Fatal("it has opened without an order")
+	}
+	w.openAll()
+	if !restart().GetReady() {
+		t.Error("it does not resume a role that the present cluster has ordered")
+	}
+}
+
 func TestPrimaryStaysOfflineIfPeerHasNewerOrder(t *testing.T) {
 	w := newWorld(t, 2)
 	w.build(2)

@@ -57,6 +57,7 @@ type setup struct {
 	// Managers are the manager ports of all instances.
 	Managers map[string]int
 	BootID   string
+	OwnerUID string
 	Options  []string
 	Timeouts instance.Timeouts
 	// Sealed makes everything but the three volumes read-only for the process, as in the pod.
@@ -107,6 +108,7 @@ func runManager(file string) error {
 		}
 	}
 	cfg := instance.PodConfig(s.Namespace, s.Cluster, s.Instance)
+	cfg.OwnerUID = s.OwnerUID
 	cfg.Paths, cfg.BootID, cfg.Version, cfg.MysqldOptions = s.Paths, s.BootID, "test", s.Options
 	cfg.ManagerAddress, cfg.ProbesAddress, cfg.MetricsAddress = local(s.Ports.Manager), local(s.Ports.Probes), local(s.Ports.Metrics)
 	cfg.BindAddress, cfg.Port, cfg.AdminPort = "127.0.0.1", s.Ports.MySQL, s.Ports.Admin

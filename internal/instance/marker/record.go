@@ -75,6 +75,8 @@ type Record struct {
 	Initialized bool `json:"initialized,omitempty"`
 	// Order is the last accepted order.
 	Order Order `json:"order"`
+	// OwnerUID is instance.Config.OwnerUID at the last role order.
+	OwnerUID string `json:"ownerUID,omitempty"`
 
 	// Series is the MySQL series of the datadir. A mysqld of another series would upgrade it irreversibly, or fail.
 	Series string `json:"series,omitempty"`

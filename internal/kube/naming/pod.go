@@ -78,6 +78,7 @@ const (
 	EnvCluster     = "KEELSON_CLUSTER"
 	EnvInstance    = "KEELSON_INSTANCE"
 	EnvPodUID      = "KEELSON_POD_UID"
+	EnvOwnerUID    = "KEELSON_OWNER_UID"    // of the MySQLCluster
 	EnvMemoryLimit = "KEELSON_MEMORY_LIMIT" // bytes
 	// EnvExtraGrace is the number of seconds by which the pod's grace period exceeds the default. It is unset otherwise.
 	EnvExtraGrace = "KEELSON_EXTRA_GRACE_SECONDS"
