@@ -83,9 +83,8 @@ const (
 	ReasonBackupOverdue Reason = "BackupOverdue"
 	// ReasonNoBackupYet means that the current data has no completed backup.
 	ReasonNoBackupYet Reason = "NoBackupYet"
-	// ReasonRestartRequired means that instance pods were created by release 0.2.0 or earlier and cannot serve
-	// backups, the router, MySQLUsers or MySQLDatabases, by 0.3.0 and cannot run initial SQL, or by 0.4.0 and cannot
-	// enforce maxCatchUpTime. Restart each instance once.
+	// ReasonRestartRequired means that an instance runs an instance manager that is older than the previous release, or
+	// that lacks a feature of the spec. Restart the cluster with kubectl mysql restart.
 	ReasonRestartRequired Reason = "RestartRequired"
 	// ReasonSecretMissing means that a Secret, or a key in it, does not exist. The message names it.
 	ReasonSecretMissing Reason = "SecretMissing"

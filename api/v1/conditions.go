@@ -60,8 +60,8 @@ const (
 	// ConditionServerCertificateReady indicates whether the instances present the certificate of spec.tls.secretRef. It
 	// is absent if that field is not set and no instance still presents a certificate from it.
 	//   - True: all running instances present it. Reason CertificateServed.
-	//   - False: the instances are loading it (CertificateLoading), the Secret is missing or unusable
-	//     (CertificateRejected), or a pod has to be restarted first (CertificateNeedsRestart).
+	//   - False: the instances are loading it (CertificateLoading), or the Secret is missing or unusable
+	//     (CertificateRejected).
 	ConditionServerCertificateReady ConditionType = "ServerCertificateReady"
 	// ConditionNetworkRestricted indicates whether the operator's NetworkPolicies respect yours. It is absent unless
 	// another ingress policy selects the instances, and does not affect Ready.
@@ -207,9 +207,6 @@ const (
 	// ReasonCertificateRejected means that the Secret of spec.tls.secretRef is missing or unusable. The previous
 	// certificate stays in use until it expires. The message says what to fix.
 	ReasonCertificateRejected Reason = "CertificateRejected"
-	// ReasonCertificateNeedsRestart means that a pod runs an instance manager that predates spec.tls.secretRef. Restart
-	// the cluster with kubectl mysql restart.
-	ReasonCertificateNeedsRestart Reason = "CertificateNeedsRestart"
 	// ReasonScalingIn means that the cluster has more instances than spec.replicas. They are removed one at a time while
 	// the remaining instances are in sync. The message says what the operator is doing or waiting for.
 	ReasonScalingIn Reason = "ScalingIn"
@@ -241,8 +238,7 @@ const (
 	ReasonQuerySlower Reason = "QuerySlower"
 	// ReasonLearning means that no query has run often enough and for long enough to have a baseline.
 	ReasonLearning Reason = "Learning"
-	// ReasonNoSignals means that the instances report no workload samples. They are not running, or their pods were
-	// created by release 0.2.0 or earlier and need a restart.
+	// ReasonNoSignals means that the instances report no workload samples. Usually they are not running.
 	ReasonNoSignals Reason = "NoSignals"
 	// ReasonPausedByUser means that the annotation mysql.keelson.dev/paused is "true". Remove it to resume reconciliation.
 	ReasonPausedByUser Reason = "PausedByUser"

@@ -32,8 +32,7 @@ type RolloutStatus struct {
 	// +optional
 	Warning string `json:"warning,omitempty"`
 
-	// adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
-	// not restart them.
+	// adoptedRevision is not used.
 	// +kubebuilder:validation:MaxLength=64
 	// +optional
 	AdoptedRevision string `json:"adoptedRevision,omitempty"`

@@ -171,8 +171,6 @@ func (s session) searchArchive(ctx context.Context, pod client.ObjectKey, query 
 	switch {
 	case ctx.Err() != nil: // the buffers may still be written to
 		return found, fmt.Errorf("search the archive in %s: %w", pod.Name, ctx.Err())
-	case strings.Contains(complaint.String(), unknownCommand):
-		return found, fmt.Errorf("%s runs an earlier release; upgrade the operator", pod.Name)
 	case err != nil && complaint.Len() > 0:
 		return found, errors.New(terminalText(strings.TrimSpace(strings.TrimPrefix(complaint.String(), "manager:"))))
 	case err != nil:

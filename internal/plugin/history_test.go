@@ -84,7 +84,6 @@ func TestHistoryExplainsFailures(t *testing.T) {
 		{"--since=-2h", "", "neither a duration"},
 		{"--until=3d", "", "--until is before --since"},
 		{"--limit=0", "", "between 1 and 1000"},
-		{"", `manager: unknown sub-command "history"`, "upgrade the operator"},
 		{"", "manager: read the binlog archive: wrong encryption key\n", "Error: read the binlog archive: wrong encryption key"},
 	} {
 		got := runHistory(t, func(p Process) error {

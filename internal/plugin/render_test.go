@@ -194,12 +194,10 @@ func TestAReasonOfTwoMeaningsIsExplainedByItsCondition(t *testing.T) {
 func TestWhyDoesNotSuggestDataLossForASeriesMismatch(t *testing.T) {
 	const suggestion = "$ kubectl mysql promote -n shop orders INSTANCE --accept-data-loss"
 	mustContain(t, renderWhy(lost(), liveCounts{}, nil, now), suggestion)
-	byInstance, byCondition, invalid, failed := lost(), lost(), lost(), lost()
+	byInstance, byCondition := lost(), lost()
 	byInstance.Status.Instances[0].Reasons = []string{"SeriesRefused"}
 	set(byCondition, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "SeriesRefused", "any text")
-	set(invalid, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "InvalidSpec", "any text")
-	set(failed, mysqlv1.ConditionUpToDate, metav1.ConditionFalse, "ApplyFailed", "any text")
-	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition, invalid, failed} {
+	for _, c := range []*mysqlv1.MySQLCluster{byInstance, byCondition} {
 		if text := renderWhy(c, liveCounts{}, nil, now); strings.Contains(text, suggestion) {
 			t.Errorf("why suggests accepting data loss:\n%s", text)
 		}

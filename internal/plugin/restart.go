@@ -152,7 +152,7 @@ func refusalAdvice(c *mysqlv1.MySQLCluster, step rollout.Step) string {
 // deletionAdvice suggests deleting the pod directly, unless that could lose data or the last failover candidate: after
 // a container is killed, its relay log cannot be trusted in a new pod (ADR 0032).
 func deletionAdvice(when string, c *mysqlv1.MySQLCluster, instance string) string {
-	if mayHaveTerminatingPVC(c, instance) {
+	if slices.Contains(instancesWith(c, mysqlv1.ReasonVolumeClaimDeleted), instance) {
 		return "A PVC is being deleted, and its data would be removed with its pod: wait until the other instances are in sync"
 	}
 	if haStatus(c).Primary != instance && condition(c, mysqlv1.ConditionAvailable).Status != metav1.ConditionTrue {
@@ -160,15 +160,6 @@ func deletionAdvice(when string, c *mysqlv1.MySQLCluster, instance string) strin
 			"It would not be eligible in a recreated pod. Fix the startup failure instead of deleting the pod"
 	}
 	return fmt.Sprintf("%s: kubectl delete -n %s pod %s", when, c.Namespace, instance)
-}
-
-// mayHaveTerminatingPVC reports whether an instance's PVC may be terminating. Operator 0.2.0 reports this only for the
-// cluster as a whole, in which case any instance may be affected.
-func mayHaveTerminatingPVC(c *mysqlv1.MySQLCluster, instance string) bool {
-	if affected := instancesWith(c, mysqlv1.ReasonVolumeClaimDeleted); len(affected) > 0 {
-		return slices.Contains(affected, instance)
-	}
-	return condition(c, mysqlv1.ConditionDegraded).Reason == string(mysqlv1.ReasonVolumeClaimDeleted)
 }
 
 // consequence describes the effect of a restart on clients.

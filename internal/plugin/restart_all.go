@@ -48,7 +48,7 @@ func checkRestartAll(c *mysqlv1.MySQLCluster, o restartOptions, now time.Time) e
 	}
 	switch {
 	case c.Status.Rollout == nil:
-		return errors.New("restarting all instances needs operator release 0.3.0 or later, and it has not reconciled " + c.Name + " yet")
+		return errors.New("the operator has not reconciled " + c.Name + " yet; check that it is running")
 	case o.retry && c.Status.Rollout.FailedRevision == "":
 		return errors.New("no change of " + c.Name + " has been rolled back, so there is nothing to retry")
 	case pendingRestart(c, now).ID != "":

@@ -69,7 +69,7 @@ func TestRestartAllReportsTheResult(t *testing.T) {
 func TestRestartAllRejectsPointlessRequests(t *testing.T) {
 	complete := withRollout(mysqlv1.RolloutStatus{Phase: mysqlv1.RolloutComplete})
 	for want, r := range map[string]ran{
-		"release 0.3.0":     run(t, interceptor.Funcs{}, pods(healthy()), "", "restart", "orders"),
+		"not reconciled":    run(t, interceptor.Funcs{}, pods(healthy()), "", "restart", "orders"),
 		"nothing to retry":  run(t, interceptor.Funcs{}, pods(complete.DeepCopy()), "", "restart", "orders", "--retry"),
 		"omit the instance": run(t, interceptor.Funcs{}, pods(complete.DeepCopy()), "", "restart", "orders", "orders-1", "--retry"),
 	} {

@@ -162,9 +162,8 @@ func TestRestartDoesNotSuggestDeletingAPodWithATerminatingPVC(t *testing.T) {
 		affected []int
 		suggests bool
 	}{
-		"this instance":                    {[]int{0, 1}, false},
-		"another instance":                 {[]int{1}, true},
-		"operator 0.2.0 names no instance": {nil, false},
+		"this instance":    {[]int{0, 1}, false},
+		"another instance": {[]int{1}, true},
 	} {
 		c := healthy()
 		c.Status.HA.InSync = c.Status.HA.InSync[:1]

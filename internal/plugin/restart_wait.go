@@ -43,7 +43,7 @@ func (s session) awaitRestart(ctx context.Context, c *mysqlv1.MySQLCluster, r my
 	})
 	switch {
 	case wait.Interrupted(err) && last == restartPending:
-		return fmt.Errorf("the operator has not restarted %s yet; check that it is running and is release 0.3.0 or later. "+
+		return fmt.Errorf("the operator has not restarted %s yet; check that it is running. "+
 			"The request expires five minutes after it was sent; to withdraw it: %s", r.Instance, withdrawRestart(c))
 	case wait.Interrupted(err):
 		return fmt.Errorf("%s was restarted but is not in sync yet; run `kubectl mysql why` for details", r.Instance)

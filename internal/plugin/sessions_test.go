@@ -66,9 +66,8 @@ func TestSessionProblemsNameTheirCause(t *testing.T) {
 
 func TestSessionCheckIsOptional(t *testing.T) {
 	for want, err := range map[string]error{
-		"forbidden":       errors.New("forbidden"),
-		"earlier release": errors.New("flag provided but not defined: -sessions"),
-		"did not answer":  context.DeadlineExceeded,
+		"forbidden":      errors.New("forbidden"),
+		"did not answer": context.DeadlineExceeded,
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			for _, command := range []string{"why", "status", "report"} {

@@ -136,8 +136,7 @@ func (e *errorTail) remedy(t shellTarget) string {
 	}
 	// A refused login and a refused GRANT have the same error. Only a statement has a line number or follows a prompt.
 	if loggedIn := match[2] != "" || strings.Contains(*text, promptEnd); match[1] == accessDenied && !loggedIn {
-		return "the login was denied. " + t.pod.Name + " may still run the instance manager of release 0.2.0, " +
-			"which lacks the shell's accounts; run `kubectl mysql restart` for it"
+		return "the login was denied; run `kubectl mysql why` to check " + t.pod.Name + "'s state"
 	}
 	return remedyFor(match[1], t)
 }

@@ -27,10 +27,6 @@ const (
 	topLimit    = 10
 	// topMargin is how much longer than the interval the pod may take to answer.
 	topMargin = 45 * time.Second
-	// unknownCommand is in the error of every release of the manager binary that has no command top.
-	unknownCommand = "sub-command"
-	// unknownFlag is in the error of release 0.3.0, whose command top has only --interval.
-	unknownFlag = "flag provided but not defined"
 )
 
 // topOptions are the flags of `top`.
@@ -129,8 +125,6 @@ func askManager[T any](ctx context.Context, s session, c *mysqlv1.MySQLCluster, 
 		return answer, fmt.Errorf("the pod did not answer within %s: %w", q.timeout, err)
 	}
 	switch text := complaint.String(); {
-	case strings.Contains(text, unknownCommand) || strings.Contains(text, unknownFlag):
-		return answer, fmt.Errorf("the pod runs the instance manager of an earlier release; update it with `%s`", commandOn(c, "restart"))
 	case err != nil && text != "":
 		return answer, errors.New(terminalText(strings.TrimSpace(strings.TrimPrefix(text, "manager:"))))
 	case err != nil:

@@ -81,7 +81,6 @@ func TestTopExplainsFailures(t *testing.T) {
 		{"--limit=0", "", "at least 1"},
 		{"--sort=size", "", "use load, rate"},
 		{"other-0", "", "has no instance other-0"},
-		{"--replica", `manager: "top" is no sub-command`, "kubectl mysql restart -n shop orders"},
 		{"orders-2", "manager: connect to mysqld: refused\n", "observe orders-2: connect to mysqld: refused"},
 	} {
 		tool := Tool{Exec: func(_ context.Context, _ genericclioptions.RESTClientGetter, _ types.NamespacedName, p Process) error {

@@ -191,12 +191,10 @@ func explain(c *mysqlv1.MySQLCluster, one metav1.Condition, now time.Time) strin
 }
 
 // mayHaveSeriesMismatch reports whether an instance or the spec may have another MySQL series than the data. The data
-// is intact then, so `why` must not suggest accepting its loss. Operator 0.2.0 reports a mismatch only in the UpToDate
-// condition, where InvalidSpec and ApplyFailed take precedence and hide it.
+// is intact then, so `why` must not suggest accepting its loss.
 func mayHaveSeriesMismatch(c *mysqlv1.MySQLCluster) bool {
-	reasons := []mysqlv1.Reason{mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonInvalidSpec, mysqlv1.ReasonApplyFailed}
 	return len(instancesWith(c, mysqlv1.ReasonSeriesRefused)) > 0 ||
-		slices.Contains(reasons, mysqlv1.Reason(condition(c, mysqlv1.ConditionUpToDate).Reason))
+		condition(c, mysqlv1.ConditionUpToDate).Reason == string(mysqlv1.ReasonSeriesRefused)
 }
 
 const acceptLossCommand = "kubectl mysql promote -n NAMESPACE NAME INSTANCE --accept-data-loss"

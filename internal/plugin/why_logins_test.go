@@ -43,7 +43,7 @@ func TestWhyCountsRefusedLogins(t *testing.T) {
 	mustContain(t, out, `"app": 1 without the required TLS, or with a wrong password`)
 	mustContain(t, out, `"no one\t": 1 with a wrong user`)
 
-	s.Query(t, "DROP USER `keelson-reader`@localhost") // as in a pod of release 0.2.0
+	s.Query(t, "DROP USER `keelson-reader`@localhost")
 	r := why()
 	if r.err != nil {
 		t.Fatal(r.err)

@@ -66,16 +66,6 @@ func (g Grant) names() []string {
 	return g.Privileges
 }
 
-// IsBasic reports whether an instance manager of release 0.3.0 accepts and understands a valid grant.
-func (g Grant) IsBasic() bool {
-	if !g.isGlobal() {
-		return g.Pattern == "" && !IsSystemSchema(g.Database)
-	}
-	return !slices.ContainsFunc(g.Privileges, func(name string) bool {
-		return name != "PROCESS" && name != "REPLICATION CLIENT" && name != "SHOW DATABASES"
-	})
-}
-
 // Check returns why a grant is not allowed, or nil.
 func (g Grant) Check() error { return cmp.Or(g.CheckTarget(), g.CheckPrivileges()) }
 

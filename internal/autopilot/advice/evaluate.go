@@ -167,8 +167,7 @@ func (in Input) condition(recommendations []recommendation) *metav1.Condition {
 	case !in.answered() && stored != nil:
 		return set(stored.Status, mysqlv1.Reason(stored.Reason), stored.Message)
 	case len(in.Reports) == 0:
-		return set(metav1.ConditionUnknown, mysqlv1.ReasonNoSignals,
-			"No instance reports samples. A pod that release 0.2.0 created reports them after its next restart")
+		return set(metav1.ConditionUnknown, mysqlv1.ReasonNoSignals, "No instance reports samples")
 	case slices.ContainsFunc(in.Reports, func(r signals.Report) bool { return r.Learned }):
 		return set(metav1.ConditionTrue, mysqlv1.ReasonWithinBaseline, "No query is much slower than its baseline")
 	}

@@ -138,11 +138,11 @@ func TestSuggestedChangesKeepNamesAsText(t *testing.T) {
 	result := evaluate(cluster(), signals.Report{
 		Offenders: []signals.Offender{{Rule: signals.IdleTransaction, User: `a"b`}, {Rule: signals.LongQuery, ChangedRows: 10_001}},
 		Schema: &signals.Schema{
-			KnowsKeys: true, Zoned: [][]string{{"s", "t", "day"}},
+			Zoned:     [][]string{{"s", "t", "day"}},
 			Redundant: []signals.Index{odd, {Name: "escape\x1b[2J"}}, Unused: []signals.Index{{Name: "only here"}, everywhere},
 			AutoIncrements: []signals.AutoIncrement{{Schema: "s", Table: "t", Column: "i d", Type: "int unsigned"}, {Type: "bigint unsigned"}},
 		},
-	}, signals.Report{Schema: &signals.Schema{Redundant: []signals.Index{{Name: "by 0.3.0"}}, Unused: []signals.Index{everywhere}}})
+	}, signals.Report{Schema: &signals.Schema{Unused: []signals.Index{everywhere}}})
 	var got []string
 	for _, r := range result.Recommendations {
 		got = append(got, r.Reason+" "+r.Patch+r.SQL)

@@ -18,9 +18,6 @@ import (
 func redundantIndexes(reports []signals.Report) (found []recommendation) {
 	for _, r := range reports {
 		for _, x := range r.Schema.Redundant {
-			if !r.Schema.KnowsKeys {
-				break
-			}
 			table := identifier.Quote(x.Schema, x.Table)
 			found = append(found, recommendation{
 				Job: mysqlv1.JobAdvice, Subject: identifier.Quote(x.Schema, x.Table, x.Name),

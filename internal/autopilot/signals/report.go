@@ -93,7 +93,7 @@ type CostlyQuery struct {
 type Schema struct {
 	// Redundant lists indexes that another index makes unnecessary.
 	Redundant []Index `json:"redundant,omitempty"`
-	// KnowsKeys is false for the instance manager of release 0.3.0, whose Redundant lists indexes that queries need.
+	// KnowsKeys is always true. Without it, the operator of release 0.5.0 would ignore Redundant after a downgrade.
 	KnowsKeys bool `json:"knowsKeys,omitzero"`
 	// Unused lists non-unique indexes that this instance has not read in 30 days of uptime.
 	Unused []Index `json:"unused,omitempty"`

@@ -123,11 +123,6 @@ func beginAtGTIDSet(ctx context.Context, rows *rowSource, manifest *plan.Manifes
 	if err == nil {
 		xids, err = listPrepared(ctx, rows.conn)
 	}
-	const denied, xaFailed = 1227, 1401
-	if tables.IsError(err, denied, xaFailed) {
-		err, manifest.Warnings = nil, append(manifest.Warnings, "the backup lacks any prepared XA transactions, because an instance "+
-			"manager before release 0.4.0 does not let it list them; restart the instances")
-	}
 	return xids, errors.Join(err, tables.Exec(ctx, rows.conn, "UNLOCK TABLES"))
 }
 

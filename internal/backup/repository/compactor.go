@@ -26,30 +26,6 @@ type Compactor struct {
 
 	// next is the sequence number from which each run has to be listed, or finished.
 	next map[string]int64
-	// legacy has the IDs of the runs of format 1, which stay as they are until legacyUntil.
-	legacy      map[string]bool
-	legacyUntil time.Time
-}
-
-// legacyRestore is the longest that a restore of release 0.3.0 can run. It would fail on a segment that is gone.
-const legacyRestore = 24 * time.Hour
-
-// readLegacy finds the runs of format 1, once. No such restore can begin after the first run of a later format.
-func (c *Compactor) readLegacy(ctx context.Context) error {
-	if c.legacy != nil {
-		return nil
-	}
-	runs, err := readAll[plan.Run](ctx, c.Repo, c.Repo.key(c.Timeline, dirRuns))
-	if err != nil && !errors.Is(err, plan.ErrDamaged) {
-		return err
-	}
-	c.legacy = map[string]bool{}
-	for _, run := range runs {
-		if c.legacy[run.ID()] = run.Format == 1; run.Format > 1 && c.legacyUntil.IsZero() {
-			c.legacyUntil = run.Created.Add(legacyRestore)
-		}
-	}
-	return nil
 }
 
 // finished marks a run that has been replaced and has nothing left to merge.
@@ -58,9 +34,6 @@ const finished = -1
 // Compact merges every group of segments that is complete at a time. It returns the errors of segments that it left as
 // they are, and stops at the first error of the store.
 func (c *Compactor) Compact(ctx context.Context, now time.Time) error {
-	if err := c.readLegacy(ctx); err != nil {
-		return err
-	}
 	records, err := c.Repo.store.List(ctx, c.Repo.key(c.Timeline, dirRuns))
 	if err != nil {
 		return err
@@ -70,7 +43,7 @@ func (c *Compactor) Compact(ctx context.Context, now time.Time) error {
 	for i, record := range records {
 		run := strings.TrimSuffix(path.Base(record.Key), ".json")
 		p := &pass{Compactor: c, from: c.next[run]}
-		if waits := c.legacy[run] && now.Before(c.legacyUntil); !waits && p.from != finished && err == nil {
+		if p.from != finished && err == nil {
 			err = p.run(ctx, run, now)
 			if err == nil && len(p.group.Segments) == 0 && i < len(records)-1 {
 				p.from = finished

@@ -3,8 +3,6 @@
 package repository_test
 
 import (
-	"bytes"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -227,20 +225,5 @@ func TestCompactionKeepsTheEncryptionOfARun(t *testing.T) {
 	site = copyOf(encrypted, newKeys(t))
 	if err := site.Compact(); !errors.Is(err, repository.ErrKey) || !slices.Equal(segmentKeys(t, site), segmentKeys(t, encrypted)) {
 		t.Errorf("with another key, Compact() = %v and left %q", err, segmentKeys(t, site))
-	}
-}
-
-func TestCompactorWaitsForRestoresOfRelease030(t *testing.T) {
-	site := largestore.NewSite(t, repository.Keys{}, began)
-	site.Archive(30*time.Minute, 10*time.Minute)
-	run := plan.Run{Format: 1, Epoch: 1, Created: began}
-	record, err := json.Marshal(run)
-	must(t, errors.Join(err, site.Put(t.Context(), "shop/orders/uid/runs/"+run.ID()+".json", bytes.NewReader(record), int64(len(record)))))
-	site.BeginRun()
-	for _, want := range []int{3, 1} {
-		site.Now = site.Now.Add(23 * time.Hour)
-		if must(t, site.Compact()); len(segmentKeys(t, site)) != want {
-			t.Errorf("at %s, the segments are %q, want %d", site.Now, segmentKeys(t, site), want)
-		}
 	}
 }

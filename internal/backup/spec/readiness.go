@@ -4,30 +4,12 @@ package spec
 
 import (
 	"slices"
-	"strings"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
-
-// RestartRequired returns a message that names the instance pods which cannot serve backups, or "".
-func RestartRequired(cluster string, pods []corev1.Pod) string {
-	var names []string
-	for _, pod := range pods {
-		if _, ok := naming.Ordinal(cluster, pod.Name); ok && pod.Annotations[naming.AnnotationServesBackups] == "" {
-			names = append(names, pod.Name)
-		}
-	}
-	if len(names) == 0 {
-		return ""
-	}
-	slices.Sort(names)
-	return "pods created by an earlier release cannot serve backups: " + strings.Join(names, ", ") +
-		"; restart them one at a time with kubectl mysql restart"
-}
 
 // NewBackup returns a full MySQLBackup for the operator to create. It has no owner, because it must outlive its cluster
 // and its schedule. Its storage settings are unset, so each attempt uses those of the cluster.

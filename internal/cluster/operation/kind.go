@@ -52,6 +52,8 @@ const (
 	Following Kind = "Following"
 	// Deletion lasts while the MySQLCluster is terminating.
 	Deletion Kind = "Deletion"
+	// OldManager lasts while an instance runs the instance manager of a release before the previous one.
+	OldManager Kind = "OldManager"
 )
 
 // The kinds that only ask. They take a moment, or continue as one of the other kinds.

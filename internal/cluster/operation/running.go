@@ -29,12 +29,12 @@ type Running struct {
 // Set holds the running operations of a cluster. Those that stop the instances come first.
 type Set []Running
 
-// Of returns the operations that a cluster's spec and status show. That includes those that release 0.3.0 began.
-// Backups and table restores are objects of their own; see WithBackup and site.Operations.
+// Of returns the operations that a cluster's spec and status show. Backups and table restores are objects of their
+// own; see WithBackup and site.Operations.
 func Of(c *mysqlv1.MySQLCluster, now time.Time) Set {
 	all := Set{
 		deletion(c), restore(c), hibernation(c), upgrade(c), update(c), readReplicaUpdate(c, now), scaling(c),
-		importCutover(c), siteSwitchover(c), following(c), indexBuild(c),
+		importCutover(c), siteSwitchover(c), following(c), indexBuild(c), oldManager(c),
 	}
 	all = slices.DeleteFunc(all, func(r Running) bool { return r.Kind == "" })
 	stopping := slices.DeleteFunc(slices.Clone(all), func(r Running) bool { return !r.Kind.StopsInstances() })

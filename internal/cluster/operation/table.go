@@ -39,7 +39,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	// The backups of a cluster form one queue.
 	Backup: {
 		Same: {Backup},
-		Wait: {Cutover, Hibernation, Waking},
+		Wait: {Cutover, Hibernation, Waking, OldManager},
 		Proceed: {
 			Restore, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
 			PendingHibernation, Deletion, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild,
@@ -47,7 +47,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	},
 	// Without the wait for a Restore, a frequent schedule could postpone the Cutover forever.
 	ScheduledBackup: {
-		Wait: {Restore, Cutover, Hibernation, Waking},
+		Wait: {Restore, Cutover, Hibernation, Waking, OldManager},
 		Proceed: {
 			Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
 			PendingHibernation, Deletion, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild,
@@ -57,7 +57,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	Restore: {
 		Refuse: {
 			Restore, Cutover, PendingUpgrade, Upgrade, PendingHibernation, Hibernation, Deletion, Following, ImportCutover,
-			SiteSwitchover,
+			SiteSwitchover, OldManager,
 		},
 		Proceed: {Backup, Update, Soak, ReadReplicaUpdate, Rollback, ScaleIn, VolumeReplacement, Waking, TableRestore, IndexBuild},
 	},
@@ -66,12 +66,12 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait: {Update, ScaleIn, VolumeReplacement, Waking},
 		Proceed: {
 			Backup, Restore, Cutover, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Hibernation,
-			Deletion, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild,
+			Deletion, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild, OldManager,
 		},
 	},
 	// An operation that needs a healthy cluster is not waited for, because a restore may be the way back to one.
 	Cutover: {
-		Refuse:    {Upgrade, Hibernation, Deletion, Following, ImportCutover, SiteSwitchover},
+		Refuse:    {Upgrade, Hibernation, Deletion, Following, ImportCutover, SiteSwitchover, OldManager},
 		Wait:      {Backup, Waking},
 		Interrupt: {Update, Soak, ReadReplicaUpdate, Rollback, ScaleIn, VolumeReplacement, TableRestore, IndexBuild},
 		Proceed:   {PendingUpgrade, PendingHibernation},
@@ -83,29 +83,34 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			Restore, Cutover, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, ImportCutover,
 			SiteSwitchover,
 		},
-		Proceed: {Backup, PendingHibernation, Following, TableRestore, IndexBuild},
+		Proceed: {Backup, PendingHibernation, Following, TableRestore, IndexBuild, OldManager},
 		Same:    {Update, Soak, PendingUpgrade, Upgrade, Rollback},
 	},
 	// A cutover that is past its point of no return may need the instance to open the primary.
 	Repair: {
-		Wait:    {Restore, Cutover, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
-		Proceed: {Backup, PendingHibernation, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild},
-		Same:    {Update, Soak, PendingUpgrade, Upgrade, Rollback},
+		Wait: {Restore, Cutover, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
+		Proceed: {
+			Backup, PendingHibernation, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild, OldManager,
+		},
+		Same: {Update, Soak, PendingUpgrade, Upgrade, Rollback},
 	},
 	// This row also applies in the mode Manual, in which the user restarts the pods and no Update asks.
 	Upgrade: {
-		Wait:    {Restore, Cutover, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, ImportCutover, SiteSwitchover},
+		Wait: {
+			Restore, Cutover, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, ImportCutover, SiteSwitchover,
+			OldManager,
+		},
 		Proceed: {Backup, PendingHibernation, Following, TableRestore, IndexBuild},
 		Same:    {Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
 	ReadReplicaUpdate: {
 		Wait:    {Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, ImportCutover, SiteSwitchover},
-		Proceed: {Backup, Restore, Soak, PendingHibernation, Deletion, Following, TableRestore, IndexBuild},
+		Proceed: {Backup, Restore, Soak, PendingHibernation, Deletion, Following, TableRestore, IndexBuild, OldManager},
 		Same:    {ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback},
 	},
 	// The update could restart the donor.
 	ReadReplicaClone: {
-		Wait: {Update},
+		Wait: {Update, OldManager},
 		Proceed: {
 			Backup, Restore, Cutover, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
 			PendingHibernation, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover, TableRestore, IndexBuild,
@@ -114,13 +119,18 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	// During an Upgrade, a scale-in would remove the copies that a rollback needs. It comes before a replacement, so
 	// that no volume is replaced only to be removed.
 	ScaleIn: {
-		Wait:      {Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Hibernation, Waking, ImportCutover, SiteSwitchover},
+		Wait: {
+			Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Hibernation, Waking, ImportCutover, SiteSwitchover, OldManager,
+		},
 		Interrupt: {VolumeReplacement},
 		Proceed:   {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion, Following, TableRestore, IndexBuild},
 		Same:      {ScaleIn},
 	},
 	VolumeReplacement: {
-		Wait:    {Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, ScaleIn, Hibernation, Waking, ImportCutover, SiteSwitchover},
+		Wait: {
+			Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, ScaleIn, Hibernation, Waking, ImportCutover, SiteSwitchover,
+			OldManager,
+		},
 		Proceed: {Backup, Restore, PendingUpgrade, Rollback, PendingHibernation, Deletion, Following, TableRestore, IndexBuild},
 		Same:    {VolumeReplacement},
 	},
@@ -130,14 +140,14 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Interrupt: {Update, Soak},
 		Proceed: {
 			Backup, Restore, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Deletion, Following, ImportCutover,
-			SiteSwitchover, TableRestore, IndexBuild,
+			SiteSwitchover, TableRestore, IndexBuild, OldManager,
 		},
 		Same: {VolumeReplacement},
 	},
 	// All pods wake with one version. During an Upgrade that would pass its point of no return without approval, and
 	// during a Rollback the replicas could not start. While Following, the source could purge its binlogs meanwhile.
 	Hibernation: {
-		Wait:      {Restore, Cutover, Update, Upgrade, Rollback, Following, ImportCutover, SiteSwitchover},
+		Wait:      {Restore, Cutover, Update, Upgrade, Rollback, Following, ImportCutover, SiteSwitchover, OldManager},
 		Interrupt: {Backup, Soak, ReadReplicaUpdate, ScaleIn, VolumeReplacement, TableRestore, IndexBuild},
 		Proceed:   {PendingUpgrade, Deletion},
 		Same:      {PendingHibernation, Hibernation, Waking},
@@ -147,7 +157,9 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			Restore, Cutover, Update, Soak, ReadReplicaUpdate, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion,
 			ImportCutover, SiteSwitchover,
 		},
-		Proceed: {Backup, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Following, TableRestore, IndexBuild},
+		Proceed: {
+			Backup, PendingUpgrade, Upgrade, Rollback, PendingHibernation, Following, TableRestore, IndexBuild, OldManager,
+		},
 	},
 	// The primary role would move to an upgraded replica, which is the point of no return.
 	SupervisedRestart: {
@@ -155,26 +167,26 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 			Restore, Cutover, Update, Soak, ReadReplicaUpdate, Upgrade, Rollback, ScaleIn, VolumeReplacement, Hibernation, Waking,
 			Deletion, ImportCutover, SiteSwitchover,
 		},
-		Proceed: {Backup, PendingUpgrade, PendingHibernation, Following, TableRestore, IndexBuild},
+		Proceed: {Backup, PendingUpgrade, PendingHibernation, Following, TableRestore, IndexBuild, OldManager},
 	},
 	// The load during another operation is not typical.
 	Tuning: {
 		Wait: {
 			Restore, Cutover, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover,
+			PendingHibernation, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover, OldManager,
 		},
 		Proceed: {Backup, TableRestore, IndexBuild},
 	},
 	// A pod that runs out of memory may be what another operation is waiting for.
 	Resize: {
-		Wait: {Cutover, Update, Soak, ReadReplicaUpdate, Hibernation, Deletion},
+		Wait: {Cutover, Update, Soak, ReadReplicaUpdate, Hibernation, Deletion, OldManager},
 		Proceed: {
 			Backup, Restore, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement, PendingHibernation, Waking, Following,
 			ImportCutover, SiteSwitchover, TableRestore, IndexBuild,
 		},
 	},
 	AccountChange: {
-		Wait: {Cutover, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover},
+		Wait: {Cutover, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover, OldManager},
 		Proceed: {
 			Backup, Restore, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
 			PendingHibernation, TableRestore, IndexBuild,
@@ -184,14 +196,14 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	InitialSQL: {
 		Wait: {
 			Cutover, Update, ScaleIn, VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following,
-			ImportCutover, SiteSwitchover,
+			ImportCutover, SiteSwitchover, OldManager,
 		},
 		Proceed: {Backup, Restore, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, TableRestore, IndexBuild},
 	},
 	// It writes as a client does, and follows the primary. A Cutover would discard its tables.
 	TableRestore: {
 		Refuse: {Cutover, Hibernation, Deletion, Following, ImportCutover, SiteSwitchover},
-		Wait:   {Restore, PendingHibernation, Waking},
+		Wait:   {Restore, PendingHibernation, Waking, OldManager},
 		Proceed: {
 			Backup, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement, TableRestore,
 			IndexBuild,
@@ -202,14 +214,14 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Refuse: {Cutover, Hibernation, Deletion, Following, ImportCutover, SiteSwitchover},
 		Wait: {
 			Restore, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement,
-			PendingHibernation, Waking,
+			PendingHibernation, Waking, OldManager,
 		},
 		Proceed: {Backup, TableRestore},
 		Same:    {IndexBuild},
 	},
 	// A change of the primary would prolong the time without writes.
 	ImportCutover: {
-		Wait: {Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion},
+		Wait: {Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, OldManager},
 		Proceed: {
 			Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, PendingHibernation, SiteSwitchover, TableRestore,
 			IndexBuild,
@@ -219,7 +231,10 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 	// A hibernation that is pending at the standby would begin as soon as it is promoted. A read-only site could not
 	// drop the staging databases of a TableRestore, or an index that fails its verification.
 	SiteSwitchover: {
-		Wait:    {Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, TableRestore, IndexBuild},
+		Wait: {
+			Restore, Cutover, Update, ScaleIn, VolumeReplacement, Hibernation, Waking, Deletion, TableRestore, IndexBuild,
+			OldManager,
+		},
 		Refuse:  {PendingHibernation},
 		Proceed: {Backup, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ImportCutover},
 		Same:    {Following, SiteSwitchover},
@@ -229,7 +244,7 @@ var table = map[Kind]row{ //nolint:gochecknoglobals // constant
 		Wait: {Cutover, Update, Soak, ImportCutover, SiteSwitchover},
 		Proceed: {
 			Backup, Restore, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn, VolumeReplacement, PendingHibernation,
-			Hibernation, Waking, Deletion, Following, TableRestore, IndexBuild,
+			Hibernation, Waking, Deletion, Following, TableRestore, IndexBuild, OldManager,
 		},
 	},
 }

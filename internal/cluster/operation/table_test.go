@@ -22,7 +22,7 @@ var (
 	columns = []Kind{
 		Backup, Restore, Cutover, Update, Soak, ReadReplicaUpdate, PendingUpgrade, Upgrade, Rollback, ScaleIn,
 		VolumeReplacement, PendingHibernation, Hibernation, Waking, Deletion, Following, ImportCutover, SiteSwitchover,
-		TableRestore, IndexBuild,
+		TableRestore, IndexBuild, OldManager,
 	}
 	requests = []Kind{
 		Backup, ScheduledBackup, Restore, PodCheck, Cutover, Update, Repair, Upgrade, ReadReplicaUpdate, ReadReplicaClone,
@@ -92,7 +92,7 @@ func TestNoWaitsFormACycle(t *testing.T) {
 		Backup: {Backup}, Restore: {Cutover}, PendingHibernation: {Hibernation}, Following: {ImportCutover, SiteSwitchover},
 		Update: {Update}, Soak: {Update}, Rollback: {Update, Reclone},
 		PendingUpgrade: {Upgrade, Backup, Update}, Upgrade: {Update, ReadReplicaUpdate},
-		TableRestore: {TableRestore, AccountChange},
+		TableRestore: {TableRestore, AccountChange}, OldManager: {Update},
 	}
 	var visit func(path []Kind)
 	visit = func(path []Kind) {
@@ -100,6 +100,9 @@ func TestNoWaitsFormACycle(t *testing.T) {
 			for _, awaited := range table[request][Wait] {
 				if awaited == TableRestore && slices.Contains(path, Following) {
 					continue // a standby does not count its table restores, and a closing site reopens for them
+				}
+				if request == Cutover && slices.Contains(path, OldManager) || awaited == OldManager && slices.Contains(path, Restore) {
+					continue // the Cutover is refused, which ends the Restore
 				}
 				if slices.Contains(path, awaited) {
 					t.Errorf("the waits %v lead back to %s", path, awaited)

@@ -68,7 +68,7 @@ func isFailing(v View, i Instance) bool {
 
 // isAbandoned reports whether an instance is down with a revision that has failed or was replaced before it was proven.
 func isAbandoned(v View, p Progress, i Instance) bool {
-	unwanted := p.RevisionOf(i.Pod) != p.LastGood && p.RevisionOf(i.Pod) != p.Goal() || p.Manager.reverts(i.Pod)
+	unwanted := i.Pod.Revision != p.LastGood && i.Pod.Revision != p.Goal() || p.Manager.reverts(i.Pod)
 	return i.Pod.Exists && isDown(v, i) && unwanted
 }
 

@@ -48,14 +48,14 @@ const (
 
 // Progress is the stored state of an update. The API type RolloutStatus documents the fields.
 type Progress struct {
-	Revision, LastGood, Failed, Adopted string
-	Failure, Warning                    string
-	Phase                               Phase
-	RestartRequest                      string
-	Requested                           bool
-	RestartPods                         []string
-	Pending                             []string
-	Manager                             ManagerUpdate
+	Revision, LastGood, Failed string
+	Failure, Warning           string
+	Phase                      Phase
+	RestartRequest             string
+	Requested                  bool
+	RestartPods                []string
+	Pending                    []string
+	Manager                    ManagerUpdate
 	Current
 }
 
@@ -79,7 +79,7 @@ func (p Progress) Goal() string {
 // Equal reports whether two states are the same.
 func (p Progress) Equal(o Progress) bool {
 	names := func(p Progress) []string {
-		return []string{p.Revision, p.LastGood, p.Failed, p.Adopted, p.Failure, p.Warning, string(p.Phase), p.RestartRequest}
+		return []string{p.Revision, p.LastGood, p.Failed, p.Failure, p.Warning, string(p.Phase), p.RestartRequest}
 	}
 	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.inUTC() == o.inUTC() &&
 		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending) && p.Manager.equal(o.Manager)
@@ -90,17 +90,9 @@ func (c Current) inUTC() Current {
 	return c
 }
 
-// RevisionOf returns the revision that a pod runs.
-func (p Progress) RevisionOf(pod Pod) string {
-	if pod.Revision == "" {
-		return p.Adopted
-	}
-	return pod.Revision
-}
-
 // needsUpdate reports whether an instance has a pod that is not at the goal, or that must be recreated anyway.
 func (p Progress) needsUpdate(i Instance) bool {
-	return i.Pod.Exists && (p.RevisionOf(i.Pod) != p.Goal() || i.Pod.Applying || p.mustRecreate(i.Pod))
+	return i.Pod.Exists && (i.Pod.Revision != p.Goal() || i.Pod.Applying || p.mustRecreate(i.Pod))
 }
 
 // mustRecreate reports whether a pod must be recreated whatever its revision.

@@ -3,8 +3,6 @@
 package rollout
 
 import (
-	"cmp"
-	"slices"
 	"time"
 )
 
@@ -126,27 +124,18 @@ func track(v View) Progress {
 	case v.Request.All && v.Request.ID != p.RestartRequest && restartAllRefusal(v) == "":
 		p = acceptRestartAll(v, p)
 	}
-	p.Adopted = adopted(v, p)
 	return p
 }
 
 // hasStarted reports whether the first primary has proven its revision. One that waits for a clone is not Ready.
 func hasStarted(primary Instance) bool { return primary.Pod.Ready || primary.AwaitsClone }
 
-// adopted returns the revision of the pods that have none, or "" if there are no such pods.
-func adopted(v View, p Progress) string {
-	if slices.ContainsFunc(v.Instances, func(i Instance) bool { return i.Pod.Exists && i.Pod.Revision == "" }) {
-		return cmp.Or(p.Adopted, p.LastGood, p.Revision)
-	}
-	return ""
-}
-
 // recordFirst records the primary's revision as the last good one. If the status that described it was lost, the spec
 // may be one that was rolled back, so it is not applied until the user asks for that.
 func recordFirst(v View, p Progress, primary Pod) Progress {
 	switch {
 	case primary.Recorded:
-		p.LastGood = p.RevisionOf(primary)
+		p.LastGood = primary.Revision
 	case primary.Revision == "" || primary.Revision == p.Revision || v.Request.All:
 		p.LastGood = p.Revision
 	default:
@@ -170,7 +159,7 @@ func commit(p Progress) Progress {
 // retarget starts the update to a new revision. If the primary already serves with the previous one, that becomes the
 // last good revision, because returning to an older one would be a second, unproven change.
 func retarget(v View, p Progress) Progress {
-	next := Progress{Revision: v.Update.Desired, LastGood: p.LastGood, Adopted: p.Adopted, RestartRequest: p.RestartRequest}
+	next := Progress{Revision: v.Update.Desired, LastGood: p.LastGood, RestartRequest: p.RestartRequest}
 	if p.LastGood == "" {
 		return next
 	}

@@ -89,7 +89,7 @@ type Pod struct {
 	Outdated bool
 	// ManagerImage is the operator image that the pod takes its instance manager from.
 	ManagerImage string
-	// Revision is the revision that the pod runs. It is empty for a pod of release 0.2.0.
+	// Revision is the revision that the pod runs.
 	Revision string
 	// Recorded is true if the content of that revision is stored, so that a rollback could return to it.
 	Recorded bool

@@ -8,7 +8,6 @@ import (
 	"fmt"
 	"slices"
 
-	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -58,14 +57,6 @@ func (r *Reconciler) blocker(
 ) (reason mysqlv1.Reason, message string, err error) {
 	if message = operation.WaitForPrimary(operation.Backup, cluster); message != "" {
 		return mysqlv1.ReasonWaitingForCluster, message, nil
-	}
-	var pods corev1.PodList
-	err = r.Client.List(ctx, &pods, client.InNamespace(cluster.Namespace), client.MatchingLabels(resources.Selector(cluster)))
-	if err != nil {
-		return "", "", fmt.Errorf("list instance pods: %w", err)
-	}
-	if message = spec.RestartRequired(cluster.Name, pods.Items); message != "" {
-		return mysqlv1.ReasonRestartRequired, message, nil
 	}
 	siblings, err := r.siblings(ctx, backup)
 	if err != nil {

@@ -15,10 +15,9 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
-	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/task"
-	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
 )
 
 // archive lets the archiver run and report.
@@ -190,29 +189,25 @@ func TestFailedFirstBackupIsRepeatedLaterOrWithNewSettings(t *testing.T) {
 	e.wantCluster(mysqlv1.ConditionBackedUp, mysqlv1.ReasonBackupCompleted, "")
 }
 
-func TestClusterOfRelease020IsBackedUpAfterARestart(t *testing.T) {
+func TestClusterThatRelease020StoredIsBackedUpAfterARestart(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t)
 	e.newCluster(nil)
 	e.editCluster(func(c *mysqlv1.MySQLCluster) {
 		c.Annotations = map[string]string{naming.AnnotationV1Alpha1Backup: `{"retentionDays":3,"schedule":"0 2 * * *"}`}
 	})
-	// Any pod that Pod Security admits will do.
-	template, err := backuppod.Job(backuppod.Pod{
-		Paths: []mysqlv1.StoragePath{"local://any"}, Task: task.Task{Kind: task.KindDelete},
-		Platform: resources.Platform{OperatorImage: "old"},
-	})
-	e.must(err)
-	pod := &corev1.Pod{ObjectMeta: e.meta("shop-1"), Spec: template.Spec.Template.Spec}
-	pod.Labels = map[string]string{naming.LabelCluster: "shop"}
-	e.create(pod)
+	runs := func(release string) {
+		e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+			s.Instances = []mysqlv1.InstanceStatus{{Name: "shop-1", ManagerVersion: release}}
+		})
+	}
+	runs("0.2.0")
 	e.newBackup("manual", mysqlv1.MySQLBackupSpec{})
 	e.round()
 	e.wantCluster(mysqlv1.ConditionBackedUp, mysqlv1.ReasonRestartRequired, "shop-1")
-	e.wantBackup("manual", mysqlv1.OperationPending, mysqlv1.ReasonRestartRequired, "shop-1")
+	e.wantBackup("manual", mysqlv1.OperationPending, mysqlv1.ReasonWaitingForCluster, "shop-1 runs the instance manager")
 
-	pod.Annotations = map[string]string{naming.AnnotationServesBackups: "true"}
-	e.must(e.api.Update(t.Context(), pod))
+	runs(version.Releases()[0].Version)
 	e.reconcile(e.backups, "manual")
 	if got := e.succeed().Backup.WindowDays; got != 3 {
 		t.Errorf("WindowDays = %d", got)

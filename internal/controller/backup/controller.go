@@ -4,7 +4,6 @@ package backup
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"hash/crc32"
 	"sync"
@@ -135,9 +134,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 func (r *Reconciler) advance(ctx context.Context, s *state) error {
 	switch status := s.backup.Status; {
 	case status.Phase.Finished():
-		// Release 0.4.0 left a Job running beside a sidecar.
-		job := client.ObjectKey{Namespace: s.backup.Namespace, Name: attemptName(s.backup, status.Attempts)}
-		return errors.Join(r.StopSidecars(ctx, job), r.checkSnapshot(ctx, s))
+		return r.checkSnapshot(ctx, s)
 	case s.now.Before(spec.TimeOf(status.RetryTime)):
 		return nil
 	case hasActiveAttempt(s.backup):

@@ -95,23 +95,6 @@ func TestBackupPodsSuitMeshesAndAutoscalers(t *testing.T) {
 	}
 }
 
-func TestSidecarOfAnEarlierBackupIsStopped(t *testing.T) {
-	t.Parallel()
-	e := newEnv(t)
-	e.newCluster(nil)
-	e.newBackup("b", mysqlv1.MySQLBackupSpec{})
-	e.round()
-	pod := e.editJobPod(corev1.ContainerState{Terminated: &corev1.ContainerStateTerminated{}}, func(s *corev1.PodStatus) {
-		s.Phase, s.ContainerStatuses = corev1.PodRunning, append(s.ContainerStatuses, corev1.ContainerStatus{Name: "proxy", State: running})
-	})
-	b := e.backup("b")
-	b.Status.Phase = mysqlv1.OperationCompleted
-	e.must(e.api.Status().Update(t.Context(), b))
-	if e.round(); get(e, pod, &corev1.Pod{}).Spec.ActiveDeadlineSeconds == nil {
-		t.Error("the pod keeps running")
-	}
-}
-
 func TestRestoreKeepsThePrimaryOpenWhileTheArchiverHasNoNode(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t)

@@ -152,7 +152,6 @@ func (r *Reconciler) deleteSnapshotsOf(ctx context.Context, namespace string, re
 
 // checkSnapshot keeps the status of a completed backup in line with its VolumeSnapshot.
 func (r *Reconciler) checkSnapshot(ctx context.Context, s *state) error {
-	s.reportSubstitute()
 	if !watchesSnapshot(s.backup) {
 		return nil
 	}
@@ -185,15 +184,4 @@ func (s *state) recordSnapshot(snapshot volumesnapshot.Snapshot) {
 	*conditions = kube.SetCondition(*conditions, kube.Condition{
 		Type: mysqlv1.ConditionExpired, Status: metav1.ConditionTrue, Reason: mysqlv1.ReasonSnapshotMissing, Message: message,
 	}, s.backup.Generation, s.now)
-}
-
-// reportSubstitute corrects the message of a backup that release 0.3.0 started. That release takes a physical backup
-// for any method that it does not know.
-func (s *state) reportSubstitute() {
-	b := s.backup
-	if b.Status.Phase != mysqlv1.OperationCompleted || b.Spec.Method != mysqlv1.BackupVolumeSnapshot || isIncremental(b) || b.Status.VolumeSnapshot != "" {
-		return
-	}
-	s.setComplete(mysqlv1.ReasonBackupCompleted, fmt.Sprintf("backup %s is stored in %s; it is a physical backup, because "+
-		"an operator without the method VolumeSnapshot started it", b.Status.SnapshotID, b.Status.BackupPath))
 }

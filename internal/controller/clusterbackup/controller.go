@@ -187,17 +187,11 @@ func haQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
 	return 0
 }
 
-// observe reads the instance pods, the user's Secrets, the archiver, the inspection and the drill.
-func (r *Reconciler) observe(ctx context.Context, s *state) error {
+// observe reads the user's Secrets, the archiver, the inspection and the drill.
+func (r *Reconciler) observe(ctx context.Context, s *state) (err error) {
 	if !s.enabled {
 		return nil
 	}
-	var pods corev1.PodList
-	err := r.Client.List(ctx, &pods, client.InNamespace(s.cluster.Namespace), client.MatchingLabels(resources.Selector(s.cluster)))
-	if err != nil {
-		return fmt.Errorf("list instance pods: %w", err)
-	}
-	s.restartRequired = spec.RestartRequired(s.cluster.Name, pods.Items)
 	// Without a cluster, the pod needs only the user's Secrets.
 	secrets := backuppod.RequiredSecrets(backuppod.Pod{
 		Paths: []mysqlv1.StoragePath{s.settings.StoragePath}, Access: s.settings.StorageAccess,

@@ -83,6 +83,7 @@ func newState(c *mysqlv1.MySQLCluster, now time.Time) *state {
 	}
 	s.wait = kube.Jitter(pollInterval)
 	s.status = ptr.Deref(c.Status.Backup.DeepCopy(), mysqlv1.ClusterBackupStatus{})
+	s.restartRequired = operation.RestartRequired(c)
 	s.validate()
 	s.schedule, s.verifySchedule = s.parseSchedule(s.settings.Schedule), s.parseSchedule(s.settings.VerifySchedule)
 	return s

@@ -38,14 +38,11 @@ func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
 func conditionOf(cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) kube.Condition {
 	c := kube.Condition{Type: mysqlv1.ConditionCatchUpBounded, Status: metav1.ConditionFalse}
 	ha := ptr.Deref(cluster.Status.HA, mysqlv1.HAStatus{})
-	primary, bound := reports[ha.Primary], boundOf(cluster)
+	bound := boundOf(cluster)
 	replicas := measuredReplicas(ha, reports)
 	switch errs := validation.ValidateFlowControl(&cluster.Spec); {
 	case len(errs) > 0:
 		c.Reason, c.Message = mysqlv1.ReasonInvalidSpec, errs.ToAggregate().Error()
-	case predatesFlowControl(primary):
-		c.Reason = mysqlv1.ReasonRestartRequired
-		c.Message = primary.GetInstance() + " runs an earlier release and cannot delay commits; run `kubectl mysql restart " + cluster.Name + "`"
 	case len(replicas) == 0:
 		c.Status, c.Reason, c.Message = metav1.ConditionUnknown, mysqlv1.ReasonNotMeasured, "no in-sync replica reports its catch-up time"
 	case slices.ContainsFunc(replicas, func(s *wire.Snapshot) bool { return !isBroken(s) && s.GetCatchUp().Time() <= bound }):
@@ -57,11 +54,6 @@ func conditionOf(cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapsho
 		c.Message = fmt.Sprintf("no in-sync replica can catch up within %s: %s", bound, why)
 	}
 	return c
-}
-
-// predatesFlowControl needs a running mysqld, because a manager that has just started may not have reported its bound.
-func predatesFlowControl(s *wire.Snapshot) bool {
-	return s.GetServer() != nil && s.MaxCatchUpMilliseconds == nil
 }
 
 // measuredReplicas returns the in-sync replicas that have an estimate, lowest first.

@@ -114,7 +114,7 @@ func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 	defer wg.Wait()
 	for name, s := range reports {
 		if s.MaxCatchUpMilliseconds == nil {
-			delivered = delivered && predatesFlowControl(s)
+			delivered = false // a manager that has just started has not read its bound yet
 			continue
 		}
 		if s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() {

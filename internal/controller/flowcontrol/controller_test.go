@@ -195,14 +195,6 @@ func TestBrokenReplicaWithASmallBacklogIsNotWithinTheBound(t *testing.T) {
 	f.reconcile(mysqlv1.ReasonApplierStopped, "error")
 }
 
-func TestPrimaryOfAnEarlierReleaseNeedsARestart(t *testing.T) {
-	f := newFixture(t)
-	f.reports["db-0"].MaxCatchUpMilliseconds = nil
-	if f.reconcile(mysqlv1.ReasonRestartRequired, "db-0"); f.reports["db-0"].MaxCatchUpMilliseconds != nil {
-		t.Error("the bound was sent to a manager that lacks the service")
-	}
-}
-
 func TestConflictingSettingThatPassedTheWebhookEndsTheDelay(t *testing.T) {
 	f := newFixture(t)
 	f.reconcile(mysqlv1.ReasonWithinBound, "")

@@ -116,10 +116,6 @@ func (t Target) describe(reply *wire.InitialSQLReply) kube.Condition {
 
 func (t Target) explain(err error) kube.Condition {
 	rpc := status.Convert(err)
-	if rpc.Code() == codes.Unimplemented {
-		return notApplied(mysqlv1.ReasonRestartRequired, fmt.Sprintf("the primary of MySQLCluster %[1]s runs the instance manager of an "+
-			"earlier release, which cannot run initial SQL; run kubectl mysql restart %[1]s", t.Cluster.Name))
-	}
 	if rpc.Code() == codes.FailedPrecondition || rpc.Code() == codes.InvalidArgument {
 		return pending(rpc.Message())
 	}

@@ -65,7 +65,7 @@ func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Prog
 
 // referencedRevisions returns the content of the revisions that the progress or a pod refers to.
 func referencedRevisions(s *scope, p rollout.Progress) []mysqlv1.RevisionStatus {
-	used := map[string]bool{p.LastGood: true, p.Adopted: true}
+	used := map[string]bool{p.LastGood: true}
 	for _, pod := range slices.AppendSeq(slices.Collect(maps.Values(s.pods)), maps.Values(s.readPods)) {
 		used[pod.Annotations[naming.AnnotationRevision]], used[pod.Annotations[naming.AnnotationApplying]] = true, true
 	}
@@ -93,7 +93,7 @@ func progressEvents(before, after rollout.Progress) (found []events.Event) {
 // last good revision takes its place.
 func revisionsOf(s *scope, instance string) (from, to revision.Revision) {
 	p := s.progress()
-	from, found := revision.Stored(s.cluster, p.RevisionOf(rolloutPod(s, s.pods[instance])))
+	from, found := revision.Stored(s.cluster, rolloutPod(s, s.pods[instance]).Revision)
 	if !found {
 		from, _ = revision.Stored(s.cluster, p.LastGood)
 	}

@@ -58,7 +58,7 @@ func needsUserAction(reason mysqlv1.Reason) bool {
 		mysqlv1.ReasonImagePullFailed, mysqlv1.ReasonPodUnschedulable, mysqlv1.ReasonContainerFailing, mysqlv1.ReasonInvalidSpec,
 		mysqlv1.ReasonApplyFailed, mysqlv1.ReasonStorageGrowRefused, mysqlv1.ReasonSeriesRefused, mysqlv1.ReasonExpiring, mysqlv1.ReasonCertificateInvalid,
 		mysqlv1.ReasonRestoreFailed, mysqlv1.ReasonStorageChangeRefused, mysqlv1.ReasonRolledBack, mysqlv1.ReasonPreflightFailed, mysqlv1.ReasonRolloutStalled,
-		mysqlv1.ReasonPodRefused, mysqlv1.ReasonCertificateRejected, mysqlv1.ReasonCertificateNeedsRestart, mysqlv1.ReasonAcceptanceRequired,
+		mysqlv1.ReasonPodRefused, mysqlv1.ReasonCertificateRejected, mysqlv1.ReasonAcceptanceRequired,
 	}, reason)
 }
 

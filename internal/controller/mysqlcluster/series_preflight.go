@@ -37,7 +37,6 @@ func (p *Pool) Inspector() inspect.Client { return p.pool } //nolint:ireturn // 
 // inspected returns the members that can be asked about a revision.
 func (r *Reconciler) inspected(s *scope, to string) inspect.Cluster {
 	c, primary := inspect.Cluster{Cache: &r.preflights, Now: s.now, Revision: to}, s.ha().Primary
-	c.RollsBack = len(s.names()) > 1 && !isManual(s)
 	if source, can := r.Instances.(inspectorSource); can {
 		c.Client, c.Settled = source.Inspector(), s.serves(primary) && !s.changesPrimary()
 	}

@@ -11,6 +11,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
@@ -86,7 +87,7 @@ func gatherFacts(s *scope) status.Facts {
 		TerminatingPVCs:  s.withTerminatingPVC(),
 	}
 	f.HA.InSync = s.inSyncWithData()
-	f.WritesBlocked = writesBlocked(s)
+	f.WritesBlocked, f.RestartRequired = writesBlocked(s), operation.RestartRequired(s.cluster)
 	for name, pod := range s.pods {
 		f.Nodes[name] = pod.Spec.NodeName
 	}

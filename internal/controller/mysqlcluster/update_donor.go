@@ -61,7 +61,7 @@ func raisesMemory(s *scope, instances []rollout.Instance) bool {
 		stored, _ := revision.Stored(s.cluster, name)
 		return resize.Memory(stored.Spec.Resources)
 	}
-	getsMore := func(i rollout.Instance) bool { return i.Pod.Exists && memory(p.RevisionOf(i.Pod)) < memory(p.Goal()) }
+	getsMore := func(i rollout.Instance) bool { return i.Pod.Exists && memory(i.Pod.Revision) < memory(p.Goal()) }
 	return memory(p.LastGood) < memory(p.Goal()) || slices.ContainsFunc(instances, getsMore)
 }
 

@@ -163,26 +163,25 @@ func TestUpdateRollsBackARejectedTemplateWithoutARestart(t *testing.T) {
 	}
 }
 
-// The pods and the status are reduced to what release 0.2.0 left behind, with an edit that was pending there.
-func TestOperatorUpgradeRestartsNothingUntilRequested(t *testing.T) {
+func TestClusterWithAnUnsupportedManagerOnlyRestartsOnRequest(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
-	for name := range e.podUIDs() {
-		pod := e.pod(name)
-		pod.Annotations = nil
-		e.must(e.api.Update(t.Context(), pod))
-	}
 	c := e.get()
-	c.Status.Rollout = nil
+	c.Status.Instances[1].ManagerVersion = "0.4.0"
 	e.must(e.api.Status().Update(t.Context(), c))
-	e.edit(staticSetting)
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = true })
 	before := e.podUIDs()
 	e.restart(0)
 	e.r.Platform.OperatorImage += "-next"
 	e.mustSettle()
-	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending)
-	if diff := cmp.Diff(before, e.podUIDs()); diff != "" || e.get().Status.Rollout.Phase != mysqlv1.RolloutComplete {
-		t.Fatalf("the upgrade started an update: %+v\n%s", e.get().Status.Rollout, diff)
+	if diff := cmp.Diff(before, e.podUIDs()); diff != "" {
+		t.Fatalf("the upgrade or the hibernation has changed pods:\n%s", diff)
+	}
+	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = false })
+	e.mustSettle()
+	const want = "c-1 runs the instance manager of the unsupported release 0.4.0"
+	if got := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending); !strings.Contains(got.Message, want) {
+		t.Errorf("the message is %q, want %q", got.Message, want)
 	}
 
 	e.requestRestart(mysqlv1.RestartRequest{ID: "r", Object: string(c.UID), All: true, Time: metav1.NewTime(e.clock.Now())})

@@ -81,7 +81,7 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 	if i.Name == p.Instance {
 		i.Problem = instanceWhy(s, i.Name)
 	}
-	from, recorded := revision.Stored(s.cluster, p.RevisionOf(i.Pod))
+	from, recorded := revision.Stored(s.cluster, i.Pod.Revision)
 	i.Pod.Recorded = recorded
 	if to, found := revision.Stored(s.cluster, p.Goal()); found && recorded {
 		i.Pod.Online = r.needsOnlineUpdate(s, i, from, to)

@@ -17,7 +17,6 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/accounts/tenancy"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
@@ -63,18 +62,15 @@ func (k kind) Apply(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobj
 	return k.applyAccount(ctx, user, primary, secrets)
 }
 
-// checkManager fails if the primary runs the instance manager of a release that would ignore a part of the spec.
+// checkManager fails if the primary runs the instance manager of release 0.5.0, which would ignore the expiry.
 func checkManager(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary) error {
-	if user.Spec.ExpiryTime != "" {
-		ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
-		defer cancel()
-		_, err := primary.Accounts.CheckExpiry(ctx, &wire.UserRequest{})
-		return err
+	if user.Spec.ExpiryTime == "" {
+		return nil
 	}
-	if slices.ContainsFunc(tenancy.Grants(user.Spec.Grants), func(g grants.Grant) bool { return !g.IsBasic() }) {
-		return primary.CheckRequesters(ctx)
-	}
-	return nil
+	ctx, cancel := context.WithTimeout(ctx, sqlobject.RequestTimeout)
+	defer cancel()
+	_, err := primary.Accounts.CheckExpiry(ctx, &wire.UserRequest{})
+	return err
 }
 
 func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary sqlobject.Primary, secrets userSecrets) ([]string, error) {

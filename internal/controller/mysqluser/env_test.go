@@ -75,8 +75,8 @@ type world struct {
 	refusal, lostReply atomic.Pointer[error]
 	// clusterDeleting makes uncached reads show the cluster as being deleted.
 	clusterDeleting atomic.Bool
-	// release030 and release050 make the service lack the methods that were added later.
-	release030, release050 atomic.Bool
+	// release050 makes the service lack the methods that were added later.
+	release050 atomic.Bool
 	// beforeListing is called once, when the next check of the tenants has read the cluster.
 	beforeListing atomic.Pointer[func()]
 	// served counts the successful ApplyUser requests by user name and epoch.
@@ -181,8 +181,7 @@ func (w *world) intercept(ctx context.Context, request any, info *grpc.UnaryServ
 	if err := w.refusal.Load(); err != nil {
 		return nil, *err
 	}
-	if _, later := request.(*wire.TenantsRequest); later && w.release030.Load() ||
-		info.FullMethod == wire.Accounts_CheckExpiry_FullMethodName && w.release050.Load() {
+	if info.FullMethod == wire.Accounts_CheckExpiry_FullMethodName && w.release050.Load() {
 		return nil, status.Error(codes.Unimplemented, "unknown method")
 	}
 	reply, err := next(ctx, request)

@@ -61,11 +61,8 @@ func (w *world) testWideGrants(t *testing.T, g *gomega.WithT) {
 		w.remove(t, user)
 	}
 
-	w.release030.Store(true)
-	user := w.user(t, "early", `grants: [{privileges: [SELECT], databasePattern: tenant_%}]`)
-	w.reports(t, user, mysqlv1.ReasonRestartRequired)
 	w.mysqld.Query(t, "SET GLOBAL partial_revokes = ON")
-	w.release030.Store(false)
+	user := w.user(t, "early", `grants: [{privileges: [SELECT], databasePattern: tenant_%}]`)
 	w.reports(t, user, mysqlv1.ReasonStatementFailed)
 	w.mysqld.Query(t, "SET GLOBAL partial_revokes = OFF")
 	w.reports(t, user, mysqlv1.ReasonApplied)

@@ -118,9 +118,6 @@ func (w *world) testInitialSQLOfCluster(t *testing.T, g *gomega.WithT) {
 	w.setSecret(t, "shell", "a.sh", "true")
 	w.setSecret(t, "files", "a.sql", "CREATE TABLE t (n INT)")
 
-	w.refusal.Store(new(status.Error(codes.Unimplemented, "unknown service")))
-	change(`{"secretRef": {"name": "missing"}}`, "RestartRequired")
-	w.refusal.Store(nil)
 	change(`{"secretRef": {"name": "db-app"}}`, "InitialSQLSourceInvalid.*has no key")
 	change(`{"secretRef": {"name": "shell"}}`, "InitialSQLSourceInvalid.*cannot run a.sh")
 	must(t, w.patch(t, cluster, `{"spec": {"hibernate": true}}`))

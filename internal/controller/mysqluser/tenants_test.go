@@ -92,11 +92,15 @@ func (w *world) testTenants(t *testing.T, g *gomega.WithT) {
 		}
 	}
 	allReport(mysqlv1.ReasonNamespaceNotAllowed)
-	w.release030.Store(true)
+	runs := func(release string) {
+		patch := `{"status":{"instances":[{"name":"db-0","managerVersion":"` + release + `"}]}}`
+		must(t, w.Status().Patch(t.Context(), w.cluster(), client.RawPatch("application/merge-patch+json", []byte(patch))))
+	}
+	runs("0.3.0") // it would let a tenant adopt anything
 	w.allow(t, allTeams)
-	allReport(mysqlv1.ReasonRestartRequired)
+	allReport(mysqlv1.ReasonWaitingForCluster)
 	g.Expect(w.mysqld.Query(t, "SHOW DATABASES; SELECT User FROM mysql.user")).NotTo(gomega.ContainSubstring("blue"))
-	w.release030.Store(false)
+	runs("")
 	allReport(mysqlv1.ReasonApplied)
 	for _, m := range []*team{red, blue} {
 		must(t, m.as(t, m.name, "CREATE TABLE "+m.name+"_db.t (c INT PRIMARY KEY)"))

@@ -153,10 +153,7 @@ func hasManagerOf(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
 
 // podBlocker explains why the pod of a read replica may not be created yet, or returns "".
 func (s *scope) podBlocker(name string) string {
-	// The manager of release 0.2.0 rejects the certificate of a read replica. Its pods are those that lack the annotation.
-	outdated := slices.ContainsFunc(s.Names(), func(member string) bool {
-		return s.Pods[member] != nil && s.Pods[member].Annotations[naming.AnnotationServesBackups] == ""
-	})
+	restart := operation.RestartRequired(s.Cluster)
 	switch {
 	case s.isTaken():
 		return "StatefulSet " + s.readSet.Name + " belongs to another MySQLCluster"
@@ -164,8 +161,8 @@ func (s *scope) podBlocker(name string) string {
 		return "the spec is invalid"
 	case !s.HA().Bootstrapped || s.Progress().LastGood == "" || s.Set == nil:
 		return "waiting for the primary to start"
-	case outdated:
-		return "pods created by an earlier release cannot serve read replicas; restart them with kubectl mysql restart"
+	case restart != "":
+		return restart
 	case s.tls.Data[naming.CertKey(name)] == nil:
 		return "waiting for its certificate"
 	}

@@ -5,8 +5,6 @@ package router
 import (
 	"context"
 	"fmt"
-	"slices"
-	"strings"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -14,6 +12,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	build "github.com/keelson-dev/mysql-operator/internal/cluster/resources/router"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -26,7 +25,6 @@ import (
 type facts struct {
 	cluster    *mysqlv1.MySQLCluster
 	platform   resources.Platform
-	pods       []corev1.Pod // the instances
 	deployment *appsv1.Deployment
 	failed     error
 }
@@ -34,15 +32,13 @@ type facts struct {
 // condition returns RouterReady. Its messages omit the number of pods, so that autoscaling does not write the status.
 func (f facts) condition() kube.Condition {
 	c := kube.Condition{Type: mysqlv1.ConditionRouterReady, Status: metav1.ConditionFalse}
-	switch old := f.podsWithoutRoleEndpoint(); {
+	switch restart := operation.RestartRequired(f.cluster); {
 	case f.failed != nil:
 		c.Reason, c.Message = mysqlv1.ReasonRouterFailed, f.failed.Error()
 	case hibernates(f.cluster):
 		c.Reason, c.Message = mysqlv1.ReasonHibernated, "the router has no pods while the cluster hibernates"
-	case len(old) > 0:
-		c.Reason = mysqlv1.ReasonRestartRequired
-		c.Message = "the router sends no connections to pods created by an earlier release: " + strings.Join(old, ", ") +
-			"; restart them one at a time with kubectl mysql restart"
+	case restart != "":
+		c.Reason, c.Message = mysqlv1.ReasonRestartRequired, restart
 	case f.deployment.Status.AvailableReplicas == 0:
 		c.Reason, c.Message = mysqlv1.ReasonRouterUnavailable, "no router pod is available: "+f.whyUnavailable()
 	default:
@@ -51,18 +47,6 @@ func (f facts) condition() kube.Condition {
 			naming.Router(f.cluster.Name), naming.PortRouterWrites, naming.PortRouterReads)
 	}
 	return c
-}
-
-// podsWithoutRoleEndpoint returns the pods of release 0.2.0. The role endpoint and backups came with the same release.
-func (f facts) podsWithoutRoleEndpoint() []string {
-	var names []string
-	for _, pod := range f.pods {
-		if _, member := naming.Ordinal(f.cluster.Name, pod.Name); member && pod.Annotations[naming.AnnotationServesBackups] == "" {
-			names = append(names, pod.Name)
-		}
-	}
-	slices.Sort(names)
-	return names
 }
 
 func (f facts) whyUnavailable() string {

@@ -111,7 +111,7 @@ func (r *Reconciler) reconcileRouter(ctx context.Context, cluster *mysqlv1.MySQL
 	if !r.sendSelection(ctx, cluster, pods.Items) {
 		result.RequeueAfter = resendInterval
 	}
-	f := facts{cluster: cluster, pods: pods.Items, platform: r.Platform}
+	f := facts{cluster: cluster, platform: r.Platform}
 	if f.deployment, err = r.findDeployment(ctx, cluster); err != nil {
 		return ctrl.Result{}, err
 	}

@@ -232,7 +232,7 @@ func TestServiceOfAnotherApplicationIsLeftAlone(t *testing.T) {
 }
 
 func TestInstancesLearnTheSelectionOfTheReadService(t *testing.T) {
-	const old = mysqlv1.ReasonRestartRequired // the pod lacks the annotation of this release
+	const reason = mysqlv1.ReasonRouterUnavailable
 	f := newFixture(t)
 	pod := &corev1.Pod{
 		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "db-1", Labels: resources.Labels(f.cluster)},
@@ -245,14 +245,14 @@ func TestInstancesLearnTheSelectionOfTheReadService(t *testing.T) {
 	}{{`null`, nil}, {`"ro"`, errors.New("timed out")}, {`null`, nil}, {`"ro"`, nil}} {
 		f.must(f.api.Patch(t.Context(), pod, merge(`{"metadata":{"labels":{"`+naming.LabelTraffic+`":`+step.label+`}}}`)))
 		f.managers.err = step.err
-		if result := f.reconcile(`{}`, old); result.IsZero() != (step.err == nil) {
+		if result := f.reconcile(`{}`, reason); result.IsZero() != (step.err == nil) {
 			t.Errorf("%+v: result %+v", step, result)
 		}
 		if diff := cmp.Diff(map[string]bool{"db-1": step.label != `null`}, f.managers.told); diff != "" {
 			t.Errorf("%+v: %s", step, diff)
 		}
 	}
-	f.expectRest(old)
+	f.expectRest(reason)
 }
 
 func TestInvalidRouterIsRejectedWithAMessage(t *testing.T) {

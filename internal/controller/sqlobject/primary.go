@@ -31,14 +31,6 @@ func (d Dependencies) RecordedPrimary(cluster *mysqlv1.MySQLCluster) (Primary, e
 	return Primary{Cluster: cluster, Term: &wire.PrimaryTerm{ClusterUid: ha.ClusterUID, Epoch: ha.Epoch}, Accounts: accounts}, err
 }
 
-// CheckRequesters fails for the instance manager of release 0.3.0, which would let a tenant adopt anything.
-func (p Primary) CheckRequesters(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, RequestTimeout)
-	defer cancel()
-	_, err := p.Accounts.CheckRequesters(ctx, &wire.TenantsRequest{})
-	return err
-}
-
 // InstanceNames returns the instances and the read replicas of a cluster.
 func InstanceNames(cluster *mysqlv1.MySQLCluster) (names []string) {
 	for _, instance := range cluster.Status.Instances {

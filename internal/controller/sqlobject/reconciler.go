@@ -187,9 +187,7 @@ func (r *Reconciler[T]) apply(ctx context.Context, s *scope[T]) ([]string, error
 
 func (r *Reconciler[T]) primary(ctx context.Context, s *scope[T]) (Primary, error) {
 	primary, err := r.PrimaryOf(s.Cluster.Name, s.cluster)
-	if primary.Requester = s.requester; err == nil && s.requester.GetTenant() {
-		err = primary.CheckRequesters(ctx)
-	}
+	primary.Requester = s.requester
 	return primary, err
 }
 

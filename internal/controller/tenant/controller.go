@@ -62,7 +62,7 @@ func (r *reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	tenants, err := r.restrict(ctx, cluster)
 	shared := tenants > 0 || mayHaveTenants(cluster)
 	switch {
-	case !shared && (err == nil || status.Code(err) == codes.Unimplemented):
+	case !shared && err == nil:
 		r.applied.Delete(request)
 		return ctrl.Result{}, nil
 	case err == nil:
@@ -84,11 +84,7 @@ func (r *reconciler) warn(cluster *mysqlv1.MySQLCluster, applied any, err error)
 	if last, _ := applied.(time.Time); r.Clock.Since(last) < warnAfter {
 		return
 	}
-	cause := err.Error()
-	if status.Code(err) == codes.Unimplemented {
-		cause = "an instance runs the instance manager of an earlier release; run kubectl mysql restart " + cluster.Name
-	}
-	r.Events.Publish(cluster, []events.Event{events.TenantNotRestricted(cause)})
+	r.Events.Publish(cluster, []events.Event{events.TenantNotRestricted(err.Error())})
 }
 
 // restrict returns the number of namespaces that have taken names.

@@ -3,9 +3,7 @@
 package upgradeable
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
@@ -16,15 +14,8 @@ import (
 // versionSkew returns the condition for a cluster whose instance managers the next release might not support, or the
 // zero value. An operator supports the managers of its own minor release and of the one before.
 func versionSkew(cluster *mysqlv1.MySQLCluster) metav1.Condition {
-	current := minorRelease(version.Releases()[0].Version)
-	rollout := cluster.Status.Rollout
 	old := slices.ContainsFunc(cluster.Status.Instances, func(i mysqlv1.InstanceStatus) bool {
-		if i.ManagerVersion == "" {
-			// Release 0.2.0 wrote this status, or created a pod that has not reported since.
-			return rollout == nil && i.Version != "" || rollout != nil && rollout.AdoptedRevision != ""
-		}
-		own := minorRelease(i.ManagerVersion)
-		return own != nil && slices.Compare(own, current) < 0
+		return version.IsEarlierManager(i.ManagerVersion)
 	})
 	if !old || cluster.DeletionTimestamp != nil {
 		return metav1.Condition{}
@@ -39,15 +30,6 @@ func skewCondition(cluster *mysqlv1.MySQLCluster) metav1.Condition {
 	}
 	return no(reasonVersionSkew, "Instances of MySQLCluster %[1]s/%[2]s run the instance manager of an earlier release; "+
 		"restart them with kubectl mysql restart -n %[1]s %[2]s", cluster)
-}
-
-// minorRelease returns the major and minor number of a release, or nil for a development build.
-func minorRelease(release string) []int {
-	var major, minor int
-	if _, err := fmt.Sscanf(strings.TrimPrefix(release, "v"), "%d.%d", &major, &minor); err != nil {
-		return nil
-	}
-	return []int{major, minor}
 }
 
 // firstVersionSkew returns the condition for the version skew of any cluster, or the zero value. It prefers the current

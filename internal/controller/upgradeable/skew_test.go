@@ -24,12 +24,10 @@ func TestVersionSkewBlocksWithoutATimeLimit(t *testing.T) {
 		change change
 		blocks bool
 	}{
-		"this release":                {manager(version.Releases()[0].Version, stored), false},
-		"a development build":         {manager("dev", stored), false},
-		"a new pod":                   {manager("", stored), false},
-		"the previous release":        {manager("0.2.0", stored), true},
-		"the status of release 0.2.0": {manager("", nil), true},
-		"an unreachable pod of 0.2.0": {manager("", &mysqlv1.RolloutStatus{AdoptedRevision: "a"}), true},
+		"this release":         {manager(version.Releases()[0].Version, stored), false},
+		"a development build":  {manager("dev", stored), false},
+		"a new pod":            {manager("", stored), false},
+		"the previous release": {manager("0.5.0", stored), true},
 	} {
 		is := metav1.Condition{Status: metav1.ConditionFalse, Reason: reasonVersionSkew, LastTransitionTime: metav1.NewTime(now.Add(-2 * maxBlock))}
 		got, _ := decide(now, is, []mysqlv1.MySQLCluster{newCluster("other"), newCluster("db", test.change)})

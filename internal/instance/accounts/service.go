@@ -173,10 +173,6 @@ func checkUser(user admin.User, owner string) error {
 	errs := []error{grants.CheckUser(user.Name, owner)}
 	for _, g := range user.Grants {
 		errs = append(errs, g.Check())
-		// An operator of release 0.3.0 sends no revision. It ignores databasePattern, and would ask for the whole server.
-		if user.Revision == "" && !g.IsBasic() {
-			return errors.New("one of the grants requires an operator of release 0.4.0 or later")
-		}
 	}
 	return errors.Join(errs...)
 }

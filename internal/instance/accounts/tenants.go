@@ -51,7 +51,7 @@ func (s *service) drop(ctx context.Context, r request, kind string, invalid erro
 	})
 }
 
-// CheckRequesters implements wire.AccountsServer.
+// CheckRequesters implements wire.AccountsServer. The operator of release 0.5.0 calls it, after a downgrade.
 func (*service) CheckRequesters(context.Context, *wire.TenantsRequest) (*wire.TenantsReply, error) {
 	return &wire.TenantsReply{}, nil
 }

@@ -249,14 +249,12 @@ func (p *Pool) link(key Key) *link {
 
 // service returns the client of one gRPC service of an instance.
 func service[C any](p *Pool, key Key, newClient func(grpc.ClientConnInterface) C) (none C, _ error) {
-	l := p.link(key)
-	if l == nil {
-		return none, ErrUnknown
+	if l := p.link(key); l != nil {
+		l.mu.Lock()
+		defer l.mu.Unlock()
+		if l.conn != nil {
+			return newClient(l.conn), nil
+		}
 	}
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.conn == nil {
-		return none, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
-	}
-	return newClient(l.conn), nil
+	return none, status.Errorf(codes.Unavailable, "no connection to %s", key.Instance)
 }

@@ -12,8 +12,7 @@ import (
 // checkSourceTimeout exceeds the instance's own limit, so that dropped packets result in an answer.
 const checkSourceTimeout = 6 * time.Second
 
-// CheckSource returns why an instance cannot connect to a restore Job, or "". A manager of release 0.4.0 answers
-// Unimplemented.
+// CheckSource returns why an instance cannot connect to a restore Job, or "".
 func (p *Pool) CheckSource(ctx context.Context, key Key, address string) (failure string, _ error) {
 	c, err := service(p, key, wire.NewRestoreClient)
 	if err != nil {

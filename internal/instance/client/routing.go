@@ -6,17 +6,13 @@ import (
 	"context"
 	"time"
 
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
-
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // routingTimeout is short, because the instance writes only to memory and the caller retries.
 const routingTimeout = time.Second
 
-// SetReads tells an instance whether the -ro Service selects it. It succeeds for a manager of release 0.2.0, which
-// lacks the service and gets no connections from the router.
+// SetReads tells an instance whether the -ro Service selects it.
 func (p *Pool) SetReads(ctx context.Context, key Key, request *wire.SetReadsRequest) error {
 	c, err := service(p, key, wire.NewRoutingClient)
 	if err != nil {
@@ -25,8 +21,5 @@ func (p *Pool) SetReads(ctx context.Context, key Key, request *wire.SetReadsRequ
 	ctx, cancel := context.WithTimeout(ctx, routingTimeout)
 	defer cancel()
 	_, err = c.SetReads(ctx, request)
-	if status.Code(err) == codes.Unimplemented {
-		return nil
-	}
 	return err
 }

@@ -5,12 +5,8 @@ package client
 import (
 	"context"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
-
-	"google.golang.org/grpc/codes"
-	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -19,9 +15,6 @@ import (
 
 // signalsTimeout is short, because the instance answers from memory.
 const signalsTimeout = 2 * time.Second
-
-// ErrNoSignals is returned for a manager of release 0.2.0, which takes no samples.
-var ErrNoSignals = errors.New("the instance manager does not report signals")
 
 // ReadSignals passes the settings to an instance and returns its report. The query guard stops killing three windows
 // after the last call.
@@ -37,9 +30,6 @@ func (p *Pool) ReadSignals(ctx context.Context, key Key, settings signals.Settin
 	ctx, cancel := context.WithTimeout(ctx, signalsTimeout)
 	defer cancel()
 	reply, err := c.Read(ctx, &wire.SignalsRequest{Settings: encoded})
-	if status.Code(err) == codes.Unimplemented {
-		return signals.Report{}, ErrNoSignals
-	}
 	if err != nil {
 		return signals.Report{}, fmt.Errorf("read the signals of %s: %w", key.Instance, err)
 	}

@@ -24,7 +24,7 @@ func TestSamplesAreMovedToTheOperatorsClock(t *testing.T) {
 	}
 }
 
-// A manager of release 0.3.0 sends and expects these names, whatever the release of the operator.
+// A manager of the previous release sends and expects these names.
 func TestSignalsKeepTheirJSONNames(t *testing.T) {
 	for text, into := range map[string]any{
 		`{"off":true,"window":1,"guard":{"enforce":true,"users":["u"],"maxQueryTime":1,"maxIdleInTransaction":1}}`: &signals.Settings{},

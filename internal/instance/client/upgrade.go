@@ -10,13 +10,12 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
-// Preflight asks an instance what would block an upgrade. A manager of release 0.2.0 answers Unimplemented.
+// Preflight asks an instance what would block an upgrade.
 func (p *Pool) Preflight(ctx context.Context, key Key) (*wire.PreflightReply, error) {
 	return callUpgrade(ctx, p, key, wire.UpgradeClient.Preflight, &wire.PreflightRequest{})
 }
 
-// CheckLogins asks an instance how its accounts depend on settings. Like FindCalls and OpenTables, it is Unimplemented
-// in a manager of release 0.3.0.
+// CheckLogins asks an instance how its accounts depend on settings.
 func (p *Pool) CheckLogins(ctx context.Context, key Key, request *wire.LoginsRequest) (*wire.LoginsReply, error) {
 	return callUpgrade(ctx, p, key, wire.UpgradeClient.CheckLogins, request)
 }

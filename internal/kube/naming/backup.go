@@ -89,7 +89,7 @@ func ServiceTasks(cluster string) string { return cluster + "-tasks" }
 // the NetworkPolicy of any other cluster's instances.
 func BackupNetworkPolicy(cluster string) string { return cluster + ".backup" }
 
-// AnnotationServesBackups is set on instance pods whose manager can serve backups. Pods of release 0.2.0 lack it.
+// AnnotationServesBackups is set on instance pods. The operator of release 0.5.0 requires it, after a downgrade.
 const AnnotationServesBackups = Group + "/serves-backups"
 
 // LabelTrigger is set on the MySQLBackups that the operator creates. Its value is one of the Trigger constants.

@@ -62,7 +62,7 @@ const (
 	AnnotationConfigHash = Group + "/config-hash"
 	// AnnotationSettings holds the MySQL settings in the pod template. The pod reads it as the file SettingsKey.
 	AnnotationSettings = Group + "/settings"
-	// AnnotationRevision is the revision of the spec that a pod runs. Pods of release 0.2.0 lack it.
+	// AnnotationRevision is the revision of the spec that a pod runs.
 	AnnotationRevision = Group + "/revision"
 	// AnnotationApplying is set on a pod while its revision is being applied without a restart.
 	AnnotationApplying = Group + "/applying"

@@ -2,8 +2,6 @@
 
 package version
 
-import "slices"
-
 // Evidence says how it is known that a combination of versions works.
 type Evidence string
 
@@ -51,22 +49,19 @@ type Release struct {
 func Releases() []Release {
 	kubernetes := []Tried{{"1.37", EvidenceRun}, {OldestKubernetes + " to 1.36", EvidenceNone}}
 	// The tests use Debian's build of 9.7 and conda-forge's builds of 8.4 and 8.0.
-	mysql := []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.2", EvidenceRun}, {"other 8.4.x", EvidenceNone}}
-	with80 := slices.Concat(mysql, []Tried{{"8.0.32", EvidenceRun}, {"later 8.0.x", EvidenceNone}})
+	mysql := []Tried{
+		{"9.7.4", EvidenceRun},
+		{"other 9.7.x", EvidenceNone},
+		{"8.4.2", EvidenceRun},
+		{"other 8.4.x", EvidenceNone},
+		{"8.0.32", EvidenceRun},
+		{"later 8.0.x", EvidenceNone},
+	}
 	return []Release{
 		{
 			Version: "0.6.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.5.0", EvidenceNone}},
 			MySQL: []Tried{{"9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone}},
 		},
-		{Version: "0.5.0", Kubernetes: kubernetes, MySQL: with80, Replaces: []Edge{{"0.4.0", EvidenceRun}}},
-		{Version: "0.4.0", Kubernetes: kubernetes, MySQL: with80, Replaces: []Edge{{"0.3.0", EvidenceRun}}},
-		{
-			Version: "0.3.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.2.0", EvidenceRun}},
-			MySQL: []Tried{
-				{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone},
-			},
-		},
-		{Version: "0.2.0", Kubernetes: kubernetes, MySQL: mysql, Replaces: []Edge{{"0.1.0", EvidenceRun}}},
-		{Version: "0.1.0", Kubernetes: kubernetes, MySQL: []Tried{{"9.7.4", EvidenceRun}, {"other 9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}}},
+		{Version: "0.5.0", Kubernetes: kubernetes, MySQL: mysql},
 	}
 }

@@ -50,7 +50,7 @@ func TestLoopIsDueAfterFiveMinutesOfCrashes(t *testing.T) {
 		}, 200, 300},
 		"Ready between crashes":      {func(s int) (*corev1.Pod, Server) { return newPod(yes, 0, running), exits(s / 60) }, 0, 360},
 		"crash late in the recovery": {func(s int) (*corev1.Pod, Server) { return newPod(no, 0, running), exits(s / 400) }, 0, 1200},
-		"manager of 0.2.0":           {func(int) (*corev1.Pod, Server) { return newPod(no, 0, running), Server{Manager: "m", Down: true} }, 0, 300},
+		"waits without exits":        {func(int) (*corev1.Pod, Server) { return newPod(no, 0, running), Server{Manager: "m", Down: true} }, 0, 300},
 		"one crash, long recovery":   {func(s int) (*corev1.Pod, Server) { return newPod(no, 0, running), exits(min(s, 1)) }, 0, never},
 		"stops after four minutes":   {func(s int) (*corev1.Pod, Server) { return newPod(yes, 0, running), exits(min(s, 240)) }, 0, never},
 		"rare crashes":               {func(s int) (*corev1.Pod, Server) { return newPod(yes, s/400, running), Server{} }, 0, never},

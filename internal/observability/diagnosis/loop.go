@@ -114,7 +114,7 @@ func (l Loop) expire(now time.Time) Loop {
 func (l Loop) IsOpen() bool { return !l.since.IsZero() }
 
 // IsLooping reports whether the instance has crashed repeatedly or keeps waiting for a restart, for however short a
-// time. A manager of release 0.2.0 does not count exits, so it shows only the latter.
+// time.
 func (l Loop) IsLooping() bool { return l.crashes >= minCrashes || l.waits >= minCrashes }
 
 // IsDue reports whether the instance has been crash-looping for Threshold, and still is.

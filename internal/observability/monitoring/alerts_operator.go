@@ -103,7 +103,7 @@ func backupAlerts(subject string, restrict func(expr string) string) []Alert {
 			Name: "MySQLBackupRestartRequired", For: "15m", Severity: severityWarning,
 			Expr:        restrict(condition(`condition="BackedUp",reason="RestartRequired"`)),
 			Summary:     subject + " has no backups until its instances are restarted.",
-			Description: "Pods that release 0.2.0 created cannot serve backups. The condition BackedUp names them.",
+			Description: "An instance runs an unsupported release of the instance manager. The condition BackedUp names it.",
 		},
 		{
 			Name: "MySQLRestoreDrillFailed", For: "0m", Severity: severityWarning,

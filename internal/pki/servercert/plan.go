@@ -38,8 +38,6 @@ type State struct {
 type Instance struct {
 	Name      string
 	Reachable bool
-	// Outdated is true if its manager cannot use a user's certificate.
-	Outdated bool
 	// Revision is the Revision that it has loaded.
 	Revision string
 	// Fingerprint identifies the certificate that it presents. It is "" for the operator's.
@@ -61,8 +59,8 @@ type View struct {
 // Step is the result of Next.
 type Step struct {
 	State State
-	// Outdated lists the instances that have to be restarted, and Waiting those that have yet to load State.
-	Outdated, Waiting []string
+	// Waiting lists the instances that have yet to load State.
+	Waiting []string
 	// Done is true if the instances present what was asked for, or the last good certificate.
 	Done bool
 	// Postponed is true if the wanted certificate waits for the end of View.Paused.
@@ -73,12 +71,8 @@ type Step struct {
 // present the new certificate, and stop trusting the old CA. After an error, the caller keeps the current state.
 func Next(s State, v View) (Step, error) {
 	s.Secret = v.Secret
-	var outdated []string
-	if v.Secret != "" {
-		outdated = v.names(func(i Instance) bool { return i.Outdated })
-	}
 	switch {
-	case v.Secret == "" || len(outdated) > 0:
+	case v.Secret == "":
 		s.Served, s.Serving = nil, nil
 	case v.Want == nil:
 	case v.Paused && !reflect.DeepEqual(s.Serving, &v.Want.Authority):
@@ -92,9 +86,7 @@ func Next(s State, v View) (Step, error) {
 		}
 		s.Served, s.Serving = v.Want.PEM, &v.Want.Authority
 	}
-	step, err := s.settle(v)
-	step.Outdated = outdated
-	return step, err
+	return s.settle(v)
 }
 
 func (v View) names(match func(Instance) bool) []string {
@@ -143,7 +135,7 @@ func (s *State) settle(v View) (step Step, err error) {
 			return prunes
 		}
 		// The revision shows that the instance is not about to load an earlier certificate.
-		return !i.Outdated && (i.Fingerprint != fingerprint || prunes && i.Revision != revision)
+		return i.Fingerprint != fingerprint || prunes && i.Revision != revision
 	})
 	if step.Done = len(step.Waiting) == 0; step.Done && prunes {
 		s.Trusted = keep

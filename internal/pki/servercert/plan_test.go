@@ -106,7 +106,6 @@ func TestNextWithAServedCertificate(t *testing.T) {
 		"an unusable Secret keeps it":             {nil, Instance{}, first.PEM},
 		"a renewal skips an unreachable instance": {renewed, Instance{}, renewed.PEM},
 		"a new CA waits for an unreachable one":   {moved, Instance{}, first.PEM},
-		"an outdated manager withdraws it":        {first, Instance{Reachable: true, Outdated: true}, nil},
 	} {
 		c := &cluster{t: t, now: start()}
 		c.converge(first)

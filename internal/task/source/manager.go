@@ -78,27 +78,19 @@ func (c *Client) ask(ctx context.Context, instance task.Instance) (*wire.Marker,
 func (c *Client) askReply(ctx context.Context, instance task.Instance) (*wire.AskReply, error) {
 	conn, err := c.manager(instance)
 	if err != nil {
-		return nil, managerError(instance, err)
+		return nil, fmt.Errorf("instance %s: %w", instance.Name, err)
 	}
 	ctx, cancel := context.WithTimeout(ctx, askTimeout)
 	defer cancel()
 	reply, err := wire.NewInstanceClient(conn).Ask(ctx, &wire.AskRequest{Instance: naming.IdentityBackup})
 	if err != nil {
 		c.discard(instance, conn)
-		return nil, managerError(instance, err)
+		return nil, fmt.Errorf("instance %s: %w", instance.Name, err)
 	}
 	if uid := reply.GetMarker().GetClusterUid(); uid != c.timeline {
 		return nil, fmt.Errorf("instance %s has cluster UID %q instead of %q", instance.Name, uid, c.timeline)
 	}
 	return reply, nil
-}
-
-func managerError(instance task.Instance, err error) error {
-	if status.Code(err) == codes.PermissionDenied {
-		return task.Permanent(fmt.Errorf("instance %s runs the instance manager of release 0.2.0, which cannot serve "+
-			"backups; restart each instance once (kubectl mysql restart)", instance.Name))
-	}
-	return fmt.Errorf("instance %s: %w", instance.Name, err)
 }
 
 // Lease keeps an instance ready as a clone donor.
@@ -131,7 +123,7 @@ func (c *Client) lease(ctx context.Context, instance task.Instance, request *wir
 	// The lease has its own connection, because a failed Ask closes the shared one.
 	conn, err := c.dialManager(instance)
 	if err != nil {
-		return Lease{}, managerError(instance, err)
+		return Lease{}, fmt.Errorf("instance %s: %w", instance.Name, err)
 	}
 	ctx, cancel := context.WithCancel(ctx)
 	end := sync.OnceFunc(func() {
@@ -150,7 +142,7 @@ func (c *Client) lease(ctx context.Context, instance task.Instance, request *wir
 		if refusal := wire.MemoryRefusal(err); refusal != nil {
 			return Lease{}, refusal
 		}
-		return Lease{}, fmt.Errorf("request a donor lease: %w", managerError(instance, err))
+		return Lease{}, fmt.Errorf("request a donor lease from %s: %w", instance.Name, err)
 	}
 	lost := make(chan struct{})
 	var cause error

@@ -81,18 +81,10 @@ func (s survey) primary() (task.Instance, bool) {
 	return task.Instance{}, false
 }
 
-// whyNoPrimary explains a survey without a primary. An instance that refuses backup pods makes the error permanent,
-// unless another instance is known to be the primary.
+// whyNoPrimary explains a survey without a primary.
 func (s survey) whyNoPrimary() error {
-	epoch := s.epoch()
 	var causes []string
 	for _, a := range s {
-		otherIsPrimary := slices.ContainsFunc(s, func(b answer) bool {
-			return b.marker.GetEpoch() == epoch && b.marker.GetPrimary() != "" && b.marker.GetPrimary() != a.instance.Name
-		})
-		if task.IsPermanent(a.err) && !otherIsPrimary {
-			return a.err
-		}
 		if a.err != nil {
 			causes = append(causes, a.err.Error())
 		}

@@ -4,7 +4,6 @@ package source
 
 import (
 	"errors"
-	"strings"
 	"testing"
 
 	"google.golang.org/grpc/codes"
@@ -25,25 +24,18 @@ func follows(name string, epoch int64, primary string) answer {
 
 func fails(name string, code codes.Code) answer {
 	instance := task.Instance{Name: name}
-	return answer{instance: instance, err: managerError(instance, status.Error(code, "failed"))}
+	return answer{instance: instance, err: status.Error(code, "failed")}
 }
 
 func TestSurveyFindsPrimaryOfHighestEpoch(t *testing.T) {
 	for name, c := range map[string]struct {
-		answers   survey
-		primary   string
-		permanent bool
+		answers survey
+		primary string
 	}{
 		"healthy":               {answers: survey{follows("a", 1, "b"), follows("b", 1, "b")}, primary: "b"},
 		"stale primary":         {answers: survey{follows("a", 1, "a"), follows("b", 2, "b")}, primary: "b"},
 		"new primary is silent": {answers: survey{follows("a", 1, "a"), follows("c", 2, "b")}},
 		"no answer":             {answers: survey{fails("a", codes.Unavailable)}},
-		"old replica":           {answers: survey{fails("a", codes.PermissionDenied), follows("b", 1, "b")}, primary: "b"},
-		"old primary":           {answers: survey{fails("a", codes.PermissionDenied), follows("b", 1, "a")}, permanent: true},
-		"only old managers":     {answers: survey{fails("a", codes.PermissionDenied)}, permanent: true},
-		"old replica, silent primary": {
-			answers: survey{fails("a", codes.PermissionDenied), follows("b", 1, "c"), fails("c", codes.Unavailable)},
-		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			primary, found := c.answers.primary()
@@ -53,12 +45,8 @@ func TestSurveyFindsPrimaryOfHighestEpoch(t *testing.T) {
 			if found {
 				return
 			}
-			err := c.answers.whyNoPrimary()
-			if task.IsPermanent(err) != c.permanent || errors.Is(err, ErrNoPrimary) == c.permanent {
-				t.Errorf("whyNoPrimary() = %v, want permanent %v", err, c.permanent)
-			}
-			if c.permanent && !strings.Contains(err.Error(), "restart each instance once") {
-				t.Errorf("whyNoPrimary() = %v, want the remedy", err)
+			if err := c.answers.whyNoPrimary(); !errors.Is(err, ErrNoPrimary) {
+				t.Errorf("whyNoPrimary() = %v", err)
 			}
 		})
 	}

@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"slices"
 
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -42,17 +41,4 @@ func (r Runner) stopSidecars(ctx context.Context, pod *corev1.Pod) error {
 		return fmt.Errorf("stop the sidecars of pod %s: %w", pod.Name, err)
 	}
 	return nil
-}
-
-// StopSidecars ends the pod of a Job whose result is already recorded. It makes no request if the Job has ended.
-func (r Runner) StopSidecars(ctx context.Context, key client.ObjectKey) error {
-	job := &batchv1.Job{}
-	if err := r.Client.Get(ctx, key, job); err != nil || JobEnded(job) {
-		return client.IgnoreNotFound(err)
-	}
-	pod, err := NewestPod(ctx, r.Uncached, job.Namespace, map[string]string{batchv1.ControllerUidLabel: string(job.UID)})
-	if pod == nil {
-		return err
-	}
-	return r.stopSidecars(ctx, pod)
 }

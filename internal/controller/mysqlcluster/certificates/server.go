@@ -109,7 +109,7 @@ func (p *pass) certificateReports() (instances []servercert.Instance, refusal st
 		instance := servercert.Instance{Name: name}
 		if seen := started[name]; seen.IsLive(p.Now) && seen.Snapshot.GetManagerId() != "" {
 			report := seen.Snapshot.GetServerCertificate()
-			instance.Reachable, instance.Outdated = true, report == nil
+			instance.Reachable = true
 			instance.Revision, instance.Fingerprint = report.GetRevision(), report.GetFingerprint()
 			if report.GetRefusal() != "" {
 				refusal = fmt.Sprintf("mysqld of %s did not load it (%s); see its log for the cause", name, report.GetRefusal())
@@ -137,10 +137,6 @@ func serverCertificateCondition(secret string, step servercert.Step, checked che
 	case step.Postponed:
 		c.Message = "the certificate in Secret " + secret + " has another CA or other names, which are not applied while the " +
 			"cluster is paused or its spec is invalid"
-	case len(step.Outdated) > 0:
-		c.Reason = mysqlv1.ReasonCertificateNeedsRestart
-		c.Message = "the instance manager of " + strings.Join(step.Outdated, ", ") + " predates spec.tls.secretRef; run kubectl mysql " +
-			"restart. Until then, the instances present the operator's certificate"
 	case refusal != "":
 		c.Reason, c.Message = mysqlv1.ReasonCertificateRejected, "Secret "+secret+" cannot be used: "+refusal
 	case len(step.Waiting) > 0:

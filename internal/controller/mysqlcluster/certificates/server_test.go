@@ -8,16 +8,8 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
-	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/pki/servercert"
 )
-
-func TestServerCertificateConditionNamesOutdatedInstances(t *testing.T) {
-	got := serverCertificateCondition("server", servercert.Step{Outdated: []string{"db-1"}}, checkedSecret{}, "", metav1.Now().Time)
-	if got.Reason != mysqlv1.ReasonCertificateNeedsRestart || !strings.Contains(got.Message, "db-1") {
-		t.Errorf("the condition is %+v", got)
-	}
-}
 
 func TestServedCertificateNamesTheRootThatClientsLack(t *testing.T) {
 	checked := checkedSecret{certificate: &servercert.Certificate{MissingRoot: "CN=root"}}

@@ -19,7 +19,7 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 		return rollout.Progress{}
 	}
 	return rollout.Progress{
-		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision, Adopted: s.AdoptedRevision,
+		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision,
 		Failure: s.Failure, Warning: s.Warning, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
 		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
 		Manager: managerUpdate(s.OperatorUpgrade),
@@ -33,7 +33,7 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 // RolloutStatus converts the progress of an update. The caller adds the content of the revisions.
 func RolloutStatus(p rollout.Progress) *mysqlv1.RolloutStatus {
 	return &mysqlv1.RolloutStatus{
-		Revision: p.Revision, LastGoodRevision: p.LastGood, FailedRevision: p.Failed, AdoptedRevision: p.Adopted,
+		Revision: p.Revision, LastGoodRevision: p.LastGood, FailedRevision: p.Failed,
 		Failure: kube.Truncate(p.Failure, MaxRolloutText), Phase: mysqlv1.RolloutPhase(p.Phase), PendingInstances: p.Pending,
 		RestartRequest: p.RestartRequest, Requested: p.Requested, RestartPods: p.RestartPods,
 		Warning:    kube.Truncate(p.Warning, MaxRolloutText),

@@ -10,7 +10,6 @@ import (
 	"sync"
 	"time"
 
-	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -54,9 +53,6 @@ type Cluster struct {
 	Members []Member
 	// Settled is true if the primary is running and is not being replaced. No instance is asked otherwise.
 	Settled bool
-	// RollsBack is true if a replica that fails its check is rolled back. Tables and views are then safe even if the
-	// schema cannot be searched.
-	RollsBack bool
 }
 
 // Cache holds the recent answers of all clusters. The zero value is ready to use.
@@ -94,11 +90,7 @@ func (c *Cache) put(q question, a answer) {
 	c.answers[q] = a
 }
 
-var (
-	// errTooOld means that the instance manager is of a release that lacks the call.
-	errTooOld    = errors.New("the pods were created by an earlier release")
-	errNoPrimary = errors.New("the primary is not running")
-)
+var errNoPrimary = errors.New("the primary is not running")
 
 // ask returns a member's recent answer, or calls it. A failure is reused too, so that a slow instance does not delay
 // every reconcile.
@@ -113,23 +105,16 @@ func ask[R any](c Cluster, m Member, what string, call func() (*R, error)) (*R, 
 		a = answer{reply: reply, err: err, at: c.Now}
 		c.Cache.put(q, a)
 	}
-	switch reply, _ := a.reply.(*R); {
-	case a.err == nil:
-		return reply, nil
-	case status.Code(a.err) == codes.Unimplemented:
-		return nil, errTooOld
+	if a.err != nil {
+		return nil, fmt.Errorf("%s: %s", m.Key.Instance, status.Convert(a.err).Message())
 	}
-	return nil, fmt.Errorf("%s: %s", m.Key.Instance, status.Convert(a.err).Message())
+	reply, _ := a.reply.(*R)
+	return reply, nil
 }
 
-// askAny asks the primary or, if its manager is too old, a replica.
-func askAny[R any](c Cluster, what string, call func(client.Key) (*R, error)) (*R, error) {
-	err := errNoPrimary
-	for _, m := range c.Members {
-		var reply *R
-		if reply, err = ask(c, m, what, func() (*R, error) { return call(m.Key) }); !errors.Is(err, errTooOld) {
-			return reply, err
-		}
+func askPrimary[R any](c Cluster, what string, call func(client.Key) (*R, error)) (*R, error) {
+	if len(c.Members) == 0 {
+		return nil, errNoPrimary
 	}
-	return nil, err
+	return ask(c, c.Members[0], what, func() (*R, error) { return call(c.Members[0].Key) })
 }

@@ -43,15 +43,13 @@ func (c Cluster) Settings(ctx context.Context, change upgrade.SettingsChange, in
 	}
 	if change.AffectsLogins() {
 		var reply *wire.LoginsReply
-		reply, errs[1] = askAny(c, "logins", func(key client.Key) (*wire.LoginsReply, error) {
+		reply, errs[1] = askPrimary(c, "logins", func(key client.Key) (*wire.LoginsReply, error) {
 			return c.Client.CheckLogins(ctx, key, &wire.LoginsRequest{InitConnect: change.InitConnect()})
 		})
 		into.Blockers = append(into.Blockers, change.Lockouts(logins(reply))...)
 	}
 	for _, err := range errs {
-		if errors.Is(err, errTooOld) {
-			into.Warnings = append(into.Warnings, "the settings may lock out accounts, which was not checked because "+err.Error())
-		} else if err != nil {
+		if err != nil {
 			into.Pending = append(into.Pending, "the settings may lock out accounts, which cannot be checked yet: "+err.Error()+
 				"; to apply other changes first, revert the settings that concern logins")
 		}
@@ -70,7 +68,7 @@ func logins(reply *wire.LoginsReply) upgrade.Logins {
 }
 
 func (c Cluster) preflight(ctx context.Context) (*wire.PreflightReply, error) {
-	return askAny(c, "preflight", func(key client.Key) (*wire.PreflightReply, error) { return c.Client.Preflight(ctx, key) })
+	return askPrimary(c, "preflight", func(key client.Key) (*wire.PreflightReply, error) { return c.Client.Preflight(ctx, key) })
 }
 
 // Upgrade adds what blocks an upgrade to the next series. facts holds what the spec says.
@@ -78,10 +76,7 @@ func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Finding
 	reply, err := c.preflight(ctx)
 	if err == nil {
 		facts.NativeAccounts, facts.PreparedXA = reply.GetNativeAccounts(), reply.GetPreparedXa()
-		if err = c.search(ctx, &facts); errors.Is(err, errTooOld) && c.RollsBack {
-			into.Warnings = append(into.Warnings, "routines and queries were not searched for removed functions, because "+err.Error())
-			err = nil
-		}
+		err = c.search(ctx, &facts)
 	}
 	into.Blockers = append(into.Blockers, upgrade.Blockers(facts)...)
 	for _, warning := range []string{upgrade.Warning(facts), upgrade.CascadeWarning(facts)} {
@@ -89,10 +84,7 @@ func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Finding
 			into.Warnings = append(into.Warnings, warning)
 		}
 	}
-	if errors.Is(err, errTooOld) {
-		into.Blockers = append(into.Blockers, err.Error()+" and cannot check the upgrade: "+
-			"revert the version, restart the cluster with kubectl mysql restart, and try again")
-	} else if err != nil {
+	if err != nil {
 		into.Pending = append(into.Pending, "the upgrade cannot be checked yet: "+err.Error())
 	}
 }
@@ -105,14 +97,11 @@ func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
 	if len(functions) == 0 {
 		return nil
 	}
-	tooOld := 0
 	for _, m := range c.Members {
 		reply, failure := ask(c, m, "calls", func() (*wire.CallsReply, error) {
 			return c.Client.FindCalls(ctx, m.Key, &wire.CallsRequest{Functions: functions})
 		})
 		switch {
-		case errors.Is(failure, errTooOld):
-			tooOld++
 		case failure != nil:
 			err = failure
 		case reply.GetPending():
@@ -124,9 +113,6 @@ func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
 		for _, t := range reply.GetCascades() {
 			facts.Cascades = append(facts.Cascades, upgrade.Table{Schema: t.GetSchema(), Name: t.GetName()})
 		}
-	}
-	if tooOld == len(c.Members) {
-		return errTooOld
 	}
 	return err
 }

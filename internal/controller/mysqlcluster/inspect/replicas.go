@@ -22,7 +22,6 @@ func (c Cluster) Replicas(ctx context.Context, data version.MySQL, components []
 		}
 		name := m.Key.Instance
 		switch defect, err := c.replica(ctx, m, components); {
-		case errors.Is(err, errTooOld): // release 0.3.0 began the upgrade, which must still finish
 		case errors.Is(err, errOpening):
 			return rollout.ReplicaCheck{Instance: name, Pending: "opening every table and view on " + name, Running: true}
 		case err != nil:
@@ -52,14 +51,13 @@ func (c Cluster) replica(ctx context.Context, m Member, components []string) (st
 	if len(again.GetTables()) == 0 {
 		return r.Defect(), nil
 	}
-	switch before, err := c.open(ctx, c.Members[0], again); {
-	case err == nil:
-		r.BrokenBefore = map[upgrade.Table]bool{}
-		for _, f := range before.GetFailures() {
-			r.BrokenBefore[tableOf(f)] = true
-		}
-	case !errors.Is(err, errTooOld):
+	before, err := c.open(ctx, c.Members[0], again)
+	if err != nil {
 		return "", err
+	}
+	r.BrokenBefore = map[upgrade.Table]bool{}
+	for _, f := range before.GetFailures() {
+		r.BrokenBefore[tableOf(f)] = true
 	}
 	// A schema change may have broken a view only until the primary was asked.
 	if reply, err = c.open(ctx, m, again); err != nil {

@@ -25,6 +25,7 @@ type Facts struct {
 	AlmostFull                 []string          // instances whose volume is almost full
 	SlowDisks                  []string          // instances that report a slow disk
 	OutOfMemory                []string          // one message for each instance that recently ran out of memory
+	RestartRequired            string            // why the cluster only fails over and restarts
 	StatefulSetStale           bool              // the StatefulSet status is behind its spec, so Outdated is not known
 	Growing                    []string          // one message for each PVC that is being expanded
 	GrowRefused                string            // why the volumes cannot be expanded

@@ -17,6 +17,8 @@ func revisionCondition(f Facts) kube.Condition {
 	switch problem := rolloutProblem(f.Rollout); {
 	case f.RolloutStale:
 		return unknown(t, mysqlv1.ReasonWaitingForStatefulSet, "the operator has not processed the latest change yet")
+	case f.RestartRequired != "" && problem.Reason == "":
+		return no(t, mysqlv1.ReasonRestartPending, f.RestartRequired)
 	case problem.Reason != "":
 		return no(t, problem.Reason, problem.Message)
 	case f.StatefulSetStale:

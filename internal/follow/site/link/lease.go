@@ -75,7 +75,7 @@ func (l *lease) attach(conn net.Conn, offer *Offer, ended <-chan struct{}) {
 	select {
 	case <-ended:
 	case m := <-last:
-		if m.Kind == Release || l.id == "" {
+		if m.Kind == Release {
 			l.end()
 		}
 		time.AfterFunc(resumeTimeout, func() {
@@ -121,9 +121,6 @@ func keep(ctx context.Context, to task.Site, conn net.Conn, id string) (err erro
 		case <-broken:
 		}
 		_ = conn.Close() // it has failed
-		if id == "" {
-			return errors.New("the link or the donor was lost")
-		}
 		conn, err = resume(ctx, to, id)
 	}
 	return err

@@ -55,7 +55,6 @@ func TestLeaseOutlastsItsConnectionButNotItsRecipient(t *testing.T) {
 				t.Errorf("%s ended after %s, want %s", what, time.Since(began), want)
 			}
 		}
-		expectEnd("a lease of release 0.4.0", r.leaseAndDisconnect(""), 0)
 		expectEnd("an abandoned lease", r.leaseAndDisconnect("a"), resumeTimeout)
 		replaced, resumed := r.leaseAndDisconnect("b"), r.leaseAndDisconnect("c")
 		expectEnd("a replaced lease", replaced, 0)

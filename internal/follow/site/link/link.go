@@ -33,7 +33,7 @@ const (
 	Exchange Kind = "exchange"
 	// Binlog continues as a session on the open primary, which may read its binlogs.
 	Binlog Kind = "binlog"
-	// Lease keeps a clone donor ready until Release. Without a LeaseID, it ends with the connection.
+	// Lease keeps a clone donor ready until Release.
 	Lease Kind = "lease"
 	// Resume replaces the connection of a lease.
 	Resume Kind = "resume"
@@ -53,7 +53,7 @@ type Message struct {
 	// State is a site.State. Backup pods, which use this package, do not depend on the API types.
 	State json.RawMessage `json:"state,omitempty"`
 	Offer *Offer          `json:"offer,omitempty"`
-	// LeaseID is chosen by the recipient, and repeated in the reply. Release 0.4.0 does neither.
+	// LeaseID is chosen by the recipient, and repeated in the reply.
 	LeaseID string `json:"leaseID,omitempty"`
 }
 
