@@ -35,8 +35,8 @@ const (
 	// absent if that field is not set, and does not affect Ready.
 	//   - True: an in-sync replica is within the bound, or has needed up to twice as long for a few seconds. Reason
 	//     WithinBound.
-	//   - False: none is (ReplicasBehind, LongTransaction, ApplierStopped), the primary's pod must be restarted before it
-	//     can delay commits (RestartRequired), or the MySQL settings conflict with the field (InvalidSpec).
+	//   - False: none is (ReplicasBehind, LongTransaction, ApplierStopped), or the MySQL settings conflict with the field
+	//     (InvalidSpec).
 	//   - Unknown: no in-sync replica reports an estimate. Reason NotMeasured.
 	ConditionCatchUpBounded ConditionType = "CatchUpBounded"
 	// ConditionProgressing indicates whether the operator is changing the cluster.

@@ -8,6 +8,7 @@ import (
 	"fmt"
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
+	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -30,9 +31,16 @@ type Decided struct {
 	ResetSite bool
 }
 
-// UpdateHA stores want.HA as status.ha with the next revision, and returns the stored state. It is the only writer of
-// status.ha. It uses a compare-and-swap, so only one decision is stored for each revision, even with two leaders or a
-// stale cache (HA rule A7). Clients may be waiting, so it reads from the API server only if the cache is outdated.
+// SetHA puts a state into status.ha with the next revision, so that instances refuse older orders. It is the only
+// writer of status.ha. Store the result with a compare-and-swap: UpdateHA, or StoreStatus if a step changes with it.
+func SetHA(status *mysqlv1.MySQLClusterStatus, ha mysqlv1.HAStatus) {
+	ha.Revision = ptr.Deref(status.HA, mysqlv1.HAStatus{}).Revision + 1
+	status.HA = ha.DeepCopy()
+}
+
+// UpdateHA stores want.HA as status.ha, and returns the stored state. It uses a compare-and-swap, so only one decision
+// is stored for each revision, even with two leaders or a stale cache (HA rule A7). Clients may be waiting, so it reads
+// from the API server only if the cache is outdated.
 func UpdateHA(ctx context.Context, c client.Client, uncached client.Reader, seen *mysqlv1.MySQLCluster, want Decided) (*mysqlv1.HAStatus, error) {
 	key, cached, live := client.ObjectKeyFromObject(seen), &mysqlv1.MySQLCluster{}, &mysqlv1.MySQLCluster{}
 	if c.Get(ctx, key, cached, client.DisableReadYourWritesConsistency) == nil {
@@ -51,9 +59,7 @@ func swapHA(ctx context.Context, c client.Client, live, seen *mysqlv1.MySQLClust
 	if live.UID != seen.UID || haVersion(live) != haVersion(seen) {
 		return nil, ErrHAChanged
 	}
-	stored := want.HA.DeepCopy()
-	stored.Revision = haVersion(seen).revision + 1
-	live.Status.HA = stored
+	SetHA(&live.Status, want.HA)
 	live.ManagedFields = nil // the API server would decode them, and then use its own
 	if want.ResetSite && live.Status.Sites != nil {
 		live.Status.Sites.Ticket = ""
@@ -66,7 +72,7 @@ func swapHA(ctx context.Context, c client.Client, live, seen *mysqlv1.MySQLClust
 	case err != nil:
 		return nil, fmt.Errorf("store status.ha of MySQLCluster %s: %w", seen.Name, err)
 	}
-	return stored.DeepCopy(), nil
+	return live.Status.HA.DeepCopy(), nil
 }
 
 // version identifies one stored state of status.ha.

@@ -5,6 +5,7 @@ package kube
 import (
 	"context"
 	"fmt"
+	"slices"
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
@@ -40,6 +41,14 @@ func StoreStatus[T client.Object](ctx context.Context, c client.StatusClient, ow
 		return fmt.Errorf("store the status of %s: %w", read.GetName(), err)
 	}
 	return nil
+}
+
+// OwnConditions returns a copy of the conditions with the types that a controller reports. If it wrote another, it would
+// become an owner of it, and that condition could no longer be removed.
+func OwnConditions(all []metav1.Condition, own ...mysqlv1.ConditionType) []metav1.Condition {
+	return slices.DeleteFunc(slices.Clone(all), func(c metav1.Condition) bool {
+		return !slices.Contains(own, mysqlv1.ConditionType(c.Type))
+	})
 }
 
 // StatusReport writes what a controller has observed of a cluster. It uses server-side apply, which cannot conflict, so

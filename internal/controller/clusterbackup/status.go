@@ -33,9 +33,9 @@ func (r *Reconciler) report(ctx context.Context, s *state) error {
 	written, _ := value.(time.Time)
 	rangeChanged := s.enabled && s.updateStatus(written)
 
-	before := slices.DeleteFunc(slices.Clone(s.cluster.Status.Conditions), func(c metav1.Condition) bool {
-		return !spec.IsClusterCondition(c)
-	})
+	before := kube.OwnConditions(s.cluster.Status.Conditions,
+		mysqlv1.ConditionBackedUp, mysqlv1.ConditionBinlogsArchived, mysqlv1.ConditionBackupVerified,
+		mysqlv1.ConditionStoragePathExclusive, mysqlv1.ConditionBackupSpaceAvailable)
 	slices.SortFunc(before, func(a, b metav1.Condition) int { return cmp.Compare(a.Type, b.Type) })
 	after := s.nextConditions(before)
 	stored := ptr.Deref(s.cluster.Status.Backup, mysqlv1.ClusterBackupStatus{})

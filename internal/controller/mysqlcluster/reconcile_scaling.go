@@ -106,8 +106,7 @@ func (r *Reconciler) storeScaling(ctx context.Context, s *scope, next scaling.St
 	before, updated := s.scalingState(), s.cluster.DeepCopy()
 	updated.Status.Scaling = convert.ScalingFromState(next.State)
 	if next.HA != nil {
-		updated.Status.HA = new(convert.HAFromPlanner(*next.HA))
-		updated.Status.HA.Revision++
+		kube.SetHA(&updated.Status, convert.HAFromPlanner(*next.HA))
 	}
 	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerScaling, s.cluster, updated); err != nil {
 		return err

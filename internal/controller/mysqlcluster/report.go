@@ -12,7 +12,6 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	mysqlv1ac "github.com/keelson-dev/mysql-operator/api/v1/applyconfiguration/api/v1"
-	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
@@ -34,7 +33,10 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 	}
 	status := buildStatus(s)
 	if !sameStatus(s.cluster.Status, status) {
-		own := slices.DeleteFunc(slices.Clone(status.Conditions), belongsToOtherController)
+		own := kube.OwnConditions(status.Conditions,
+			mysqlv1.ConditionReady, mysqlv1.ConditionAvailable, mysqlv1.ConditionDurable, mysqlv1.ConditionProgressing,
+			mysqlv1.ConditionUpToDate, mysqlv1.ConditionDegraded, mysqlv1.ConditionPaused, mysqlv1.ConditionHibernated,
+			mysqlv1.ConditionCertificatesValid, mysqlv1.ConditionServerCertificateReady, mysqlv1.ConditionNetworkRestricted)
 		report := kube.StatusReport{Client: r.Client, Owner: naming.OwnerStatus}
 		if err := report.Write(ctx, s.cluster, statusConfiguration(status), own); err != nil {
 			return kube.Retry(err)
@@ -154,11 +156,4 @@ func statusConfiguration(status mysqlv1.MySQLClusterStatus) *mysqlv1ac.MySQLClus
 			WithGTID(i.GTID).WithWhy(i.Why).WithReasons(i.Reasons...))
 	}
 	return out
-}
-
-func belongsToOtherController(c metav1.Condition) bool {
-	return spec.IsClusterCondition(c) || slices.Contains([]mysqlv1.ConditionType{
-		mysqlv1.ConditionRouterReady, mysqlv1.ConditionPerformanceNormal, mysqlv1.ConditionInitialSQLApplied,
-		mysqlv1.ConditionImported, mysqlv1.ConditionSitesReady, mysqlv1.ConditionCatchUpBounded,
-	}, mysqlv1.ConditionType(c.Type))
 }

@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/meta"
@@ -67,12 +66,14 @@ func (f Facts) verified() bool {
 }
 
 // whyAbort returns why an in-place restore must end at once, or "".
-func (f Facts) whyAbort() string {
+func (t transition) whyAbort() string {
 	switch {
-	case f.Canceled:
+	case t.Canceled && t.restore.Name == naming.RestoreRebuild:
+		return "the rebuild was canceled"
+	case t.Canceled:
 		return "the MySQLRestore was deleted"
-	case f.Obstacle.Final:
-		return f.Obstacle.Message
+	case t.Obstacle.Final:
+		return t.Obstacle.Message
 	}
 	return ""
 }
@@ -104,8 +105,8 @@ func Advance(before mysqlv1.MySQLClusterStatus, f Facts) mysqlv1.MySQLClusterSta
 	switch {
 	case (loading || !inPlace) && status.HA != nil && status.HA.Bootstrapped:
 		t.enter(mysqlv1.RestoreDone, withWarning("the data has been restored", t.restore.Point))
-	case inPlace && !loading && f.whyAbort() != "":
-		t.abort(f.whyAbort())
+	case inPlace && !loading && t.whyAbort() != "":
+		t.abort(t.whyAbort())
 	case waiting(t.restore, f.Now):
 	default:
 		t.followJob()
@@ -148,12 +149,17 @@ func (t transition) say(message string) {
 // refuse those commands should they arrive late.
 func (t transition) abort(cause string) {
 	if step := t.restore.Step; (step == mysqlv1.RestoreClosing || step == mysqlv1.RestoreStopping) && t.status.HA != nil {
-		t.status.HA.Revision++
-	}
-	if t.restore.Name == naming.RestoreRebuild {
-		cause = strings.NewReplacer("create the MySQLRestore again", "rebuild again", "the MySQLRestore was deleted", "the rebuild was canceled").Replace(cause)
+		kube.SetHA(t.status, *t.status.HA)
 	}
 	t.enter(mysqlv1.RestoreFailed, cause+"; the cluster's data was not changed")
+}
+
+// again returns how the user repeats an aborted restore.
+func (t transition) again() string {
+	if t.restore.Name == naming.RestoreRebuild {
+		return "rebuild again"
+	}
+	return "create the MySQLRestore again"
 }
 
 func (t transition) jobFailed() {
@@ -220,8 +226,8 @@ func (t transition) prepare() {
 	t.recordAcceptance()
 	switch {
 	case r.Name != "" && result.DataBytes+cloneOverhead > t.VolumeBytes:
-		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and create the "+
-			"MySQLRestore again", (result.DataBytes+cloneOverhead)>>20))
+		t.abort(fmt.Sprintf("the restored data needs volumes of %d MiB; increase spec.storage.size and %s",
+			(result.DataBytes+cloneOverhead)>>20, t.again()))
 	case t.Unaccepted.ID != "":
 		t.awaitAcceptance(earlier)
 	case r.Name == "":
@@ -242,8 +248,7 @@ func (t transition) awaitCutover() {
 	case message != t.restore.Message:
 		t.enter(mysqlv1.RestorePreparing, message)
 	case !t.Obstacle.Advancing && t.Now.Sub(t.restore.StepTime.Time) > obstacleTimeout:
-		t.abort(fmt.Sprintf("the cluster could not be stopped for %s: %s, and create the MySQLRestore again",
-			obstacleTimeout, t.Obstacle.Message))
+		t.abort(fmt.Sprintf("the cluster could not be stopped for %s: %s, and %s", obstacleTimeout, t.Obstacle.Message, t.again()))
 	}
 }
 
@@ -278,13 +283,13 @@ func (t transition) close() {
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage)
 	case t.Now.Sub(r.StepTime.Time) <= closingTimeout:
 	case t.Obstacle.Message != "":
-		t.abort(t.Obstacle.Message + ", and create the MySQLRestore again")
+		t.abort(t.Obstacle.Message + ", and " + t.again())
 	case t.PrimaryLost && r.ClosedGTIDSet == nil:
 		// The cluster may never get a primary, and a restore may be the way out.
 		t.enter(mysqlv1.RestoreStopping, stoppingMessage+"; there is no primary, so writes that were not archived are lost")
 	default:
 		t.abort(fmt.Sprintf("%s within %s, so the restore could not have been undone; fix that, or set "+
-			"spec.backup.binlogArchive to Disabled, and create the MySQLRestore again", problem, closingTimeout))
+			"spec.backup.binlogArchive to Disabled, and %s", problem, closingTimeout, t.again()))
 	}
 }
 
@@ -309,13 +314,12 @@ func (t transition) stop() {
 	switch {
 	case len(t.Pods) == 0:
 		old := cmp.Or(t.status.HA, &mysqlv1.HAStatus{})
-		t.status.HA = &mysqlv1.HAStatus{Revision: old.Revision + 1, Answered: old.Answered}
+		kube.SetHA(t.status, mysqlv1.HAStatus{Answered: old.Answered})
 		earlier := replacedClusterUIDs(t.status.Origin)
 		t.beginLoading()
 		t.status.Origin.ReplacedClusterUID, t.status.Origin.EarlierClusterUIDs = old.ClusterUID, earlier
 	case t.Now.Sub(t.restore.StepTime.Time) > stoppingTimeout:
-		t.abort(fmt.Sprintf("%v did not stop within %s; check their nodes and create the MySQLRestore again",
-			t.Pods, stoppingTimeout))
+		t.abort(fmt.Sprintf("%v did not stop within %s; check their nodes and %s", t.Pods, stoppingTimeout, t.again()))
 	}
 }
 

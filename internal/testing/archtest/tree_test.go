@@ -181,3 +181,18 @@ func TestStatusIsWrittenInOnePlace(t *testing.T) {
 		t.Errorf("%q write a status, want only %q; use kube.StoreStatus or kube.StatusReport", writers, want)
 	}
 }
+
+// A state that kept its revision would let instances accept orders from the state before it.
+func TestHAStatusIsSetInOnePlace(t *testing.T) {
+	const cache = "internal/controller/mysqlcluster/ha_cache.go" // shows what has been stored
+	assignment := regexp.MustCompile(`[sS]tatus\.HA(\.\w+)*(\+\+| = )`)
+	var found []string
+	for _, name := range files(t, "internal/*.go", "cmd/*.go") {
+		if !strings.HasSuffix(name, "_test.go") && name != cache && assignment.Match(read(t, name)) {
+			found = append(found, name)
+		}
+	}
+	if want := []string{"internal/kube/ha.go"}; !slices.Equal(found, want) {
+		t.Errorf("status.ha is set in %v, want only in %v: use kube.SetHA", found, want)
+	}
+}

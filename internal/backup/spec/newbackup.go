@@ -3,8 +3,6 @@
 package spec
 
 import (
-	"slices"
-
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -22,13 +20,4 @@ func NewBackup(namespace, name, cluster, trigger string) *mysqlv1.MySQLBackup {
 			MySQLClusterRef: mysqlv1.ClusterReference{Name: cluster}, BackupType: mysqlv1.BackupFull,
 		},
 	}
-}
-
-// IsClusterCondition reports whether a condition of a MySQLCluster is about backups. These conditions have their own
-// field owner.
-func IsClusterCondition(c metav1.Condition) bool {
-	return slices.Contains([]mysqlv1.ConditionType{
-		mysqlv1.ConditionBackedUp, mysqlv1.ConditionBinlogsArchived, mysqlv1.ConditionBackupVerified,
-		mysqlv1.ConditionStoragePathExclusive, mysqlv1.ConditionBackupSpaceAvailable,
-	}, mysqlv1.ConditionType(c.Type))
 }
