@@ -5,14 +5,10 @@
 .PHONY: generate
 generate: generate-go manifests generate-proto generate-docs generate-chart generate-olm ## Regenerate all generated files.
 
-# In release 0.3.0, AutopilotPlacement has no fields and therefore no apply configuration. sed keeps the signatures of
-# that release, which controller-gen would change.
 .PHONY: generate-go
 generate-go: $(TOOL_controller-gen) ## Generate deepcopy functions and apply configurations.
 	rm -rf api/*/applyconfiguration api/*/zz_generated.deepcopy.go
 	$(TOOL_controller-gen) object:headerFile=hack/boilerplate.go.txt applyconfiguration:headerFile=hack/boilerplate.go.txt paths=./api/...
-	sed -i -e 's/(value \*AutopilotPlacementApplyConfiguration)/(value apiv1.AutopilotPlacement)/; s/b\.Placement = value/b.Placement = \&value/' \
-		-e 's/\*AutopilotPlacementApplyConfiguration/*apiv1.AutopilotPlacement/' api/v1/applyconfiguration/api/v1/autopilotspec.go
 
 .PHONY: manifests
 manifests: $(TOOL_controller-gen) $(TOOL_kustomize) ## Generate the CRDs, RBAC and webhook configurations from the markers in the code.

@@ -22,8 +22,8 @@ const chartDir = "charts/mysql-operator"
 func Surface(tree fs.FS) ([]string, error) {
 	facts := slices.Concat(pluginFacts(), objectNames())
 	for _, read := range []func(fs.FS) ([]string, error){
-		crdFacts, goFacts, namingFacts, metricFacts, eventFacts, alertFacts, environmentFacts, helmValues, helmReferences,
-		kustomizations,
+		crdFacts, conditionFacts, namingFacts, metricFacts, eventFacts, alertFacts, environmentFacts, helmValues,
+		helmReferences, kustomizations,
 	} {
 		found, err := read(tree)
 		if err != nil {
@@ -52,7 +52,6 @@ func objectNames() []string {
 		"object Pod " + instance,
 		"object PersistentVolumeClaim " + naming.PVC(instance),
 		"object StatefulSet " + naming.StatefulSet(cluster),
-		"object ConfigMap " + naming.ConfigMap(cluster),
 		"object Service " + naming.ServiceRW(cluster),
 		"object Service " + naming.ServiceRO(cluster),
 		"object Service " + naming.Headless(cluster),
@@ -81,6 +80,16 @@ func eventFacts(tree fs.FS) ([]string, error) {
 	return matches(tree, "(?m)^\\| `(\\w+)` \\| (Normal|Warning) \\|", func(m []string) string {
 		return "event " + m[1] + " " + m[2]
 	}, "docs/reference/events.md")
+}
+
+// conditionFacts reads the page that is generated from the condition types and reasons in api/v1.
+func conditionFacts(tree fs.FS) ([]string, error) {
+	return matches(tree, "(?m)^### (\\w+)$|^\\| `(\\w+)` \\|", func(m []string) string {
+		if m[1] != "" {
+			return "condition " + m[1]
+		}
+		return "reason " + m[2]
+	}, "docs/reference/conditions.md")
 }
 
 func alertFacts(tree fs.FS) ([]string, error) {

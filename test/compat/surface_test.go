@@ -49,7 +49,8 @@ func surfaceOf(t *testing.T, tree fs.FS) []string {
 // lost returns the facts of a release that a surface lacks. The tests of cmd/manager check the manager's flags.
 func lost(r Record, surface []string) []string {
 	return slices.DeleteFunc(Missing(r.Facts, slices.Concat(surface, r.WithPrefix(ManagerPrefix))), func(fact string) bool {
-		return isValidPrivilege(fact) || isBackupCategory(fact)
+		// Only instance managers that are no longer supported could cause this reason.
+		return fact == "reason CertificateNeedsRestart" || isBackupCategory(fact)
 	})
 }
 
@@ -58,11 +59,29 @@ func isBackupCategory(fact string) bool {
 	return strings.HasPrefix(fact, "crd ") && strings.HasSuffix(fact, " name backup")
 }
 
-// isValidPrivilege checks a value of the former enum of privileges against the rules that replace it (ADR 0070).
-func isValidPrivilege(fact string) bool {
-	quoted, ok := strings.CutPrefix(fact, "crd MySQLUser v1 .spec.grants[].privileges[] allows ")
-	names := []string{strings.Trim(quoted, `"`)}
-	return ok && (grants.Grant{Privileges: names}.Check() == nil || grants.Grant{Privileges: names, Database: "d"}.Check() == nil)
+// Stored MySQLUsers can have any value of the CRD's former enum of privileges (ADR 0070).
+func TestStoredPrivilegesAreValid(t *testing.T) {
+	const enum = "ALL,ALTER,ALTER ROUTINE,CREATE,CREATE ROUTINE,CREATE TEMPORARY TABLES,CREATE VIEW,DELETE,DROP,EVENT,EXECUTE," +
+		"INDEX,INSERT,LOCK TABLES,PROCESS,REFERENCES,REPLICATION CLIENT,SELECT,SHOW DATABASES,SHOW VIEW,TRIGGER,UPDATE"
+	for name := range strings.SplitSeq(enum, ",") {
+		global, local := grants.Grant{Privileges: []string{name}}, grants.Grant{Privileges: []string{name}, Database: "d"}
+		if global.Check() != nil && local.Check() != nil {
+			t.Errorf("%s is refused: %v", name, local.Check())
+		}
+	}
+}
+
+func TestOnlyNamesOfTheManualAreRecorded(t *testing.T) {
+	tree := fstest.MapFS{"docs/page.md": {Data: []byte("Set example.com/paused. Run it with `--to-time`, and read the " +
+		"identity from `password` of `<name>-app`.")}}
+	shown := []string{"annotation example.com/paused", "key password", "object Secret NAME-app", "plugin restore --to-time string"}
+	hidden := []string{
+		"annotation example.com/pause", "key identity", "object Secret NAME-ca", "plugin restore --to string", "manager task",
+		"manager operator --debug bool",
+	}
+	if got, err := Shown(tree, slices.Concat(shown, hidden)); err != nil || !slices.Equal(got, shown) {
+		t.Errorf("Shown() = %q, %v, want %q", got, err, shown)
+	}
 }
 
 func TestSurfaceOfEarlierReleasesIsKept(t *testing.T) {
@@ -79,7 +98,7 @@ func TestEveryReleaseHasARecord(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	releases := regexp.MustCompile(`(?m)^RELEASED := 0\.1\.0=\w+ (.+)$`).FindSubmatch(text) // 0.1.0 is deprecated
+	releases := regexp.MustCompile(`(?m)^RELEASED := (.+)$`).FindSubmatch(text)
 	if releases == nil {
 		t.Fatal("make/olm.mk does not list the releases in RELEASED")
 	}
@@ -124,9 +143,8 @@ func TestBreakingChangesAreDetected(t *testing.T) {
 		{crd, " maxSize:", " maximumSize:", "crd MySQLCluster v1 .spec.storage.maxSize optional"},
 		{crd, "default: Reclone", "default: Manual", `.errantPolicy string, default "Reclone"`},
 		{crd, "- Preferred\n", "- Soft\n", `allows "Preferred"`},
-		{"api/v1/conditions.go", `"PrimaryOpen"`, `"Writable"`, `const ReasonPrimaryOpen Reason = "PrimaryOpen"`},
-		{"api/v1/mysqlcluster_types.go", "Replicas *int32", "Replicas *int64", "field MySQLClusterSpec.Replicas *int32"},
-		{"api/v1/applyconfiguration/api/v1/storagespec.go", ") WithSize(", ") SetSize(", "StorageSpecApplyConfiguration) WithSize("},
+		{"docs/reference/conditions.md", "`PrimaryOpen`", "`Writable`", "reason PrimaryOpen"},
+		{"docs/reference/conditions.md", "### Durable", "### Safe", "condition Durable"},
 		{"internal/kube/naming/labels.go", `"/paused"`, `"/suspended"`, "annotation mysql.keelson.dev/paused"},
 		{"docs/reference/metrics.md", "| kind, result |", "| kind |", "metric mysql_operator_orders_total"},
 		{"docs/reference/events.md", "`PrimaryChanged`", "`NewPrimary`", "event PrimaryChanged Normal"},
@@ -141,7 +159,7 @@ func TestBreakingChangesAreDetected(t *testing.T) {
 		}
 		tree.files[c.file] = &fstest.MapFile{Data: []byte(strings.ReplaceAll(string(text), c.from, c.to))}
 	}
-	got := strings.Join(lost(recordOf(t, "0.2.0"), surfaceOf(t, tree)), "\n")
+	got := strings.Join(lost(recordOf(t, "0.5.0"), surfaceOf(t, tree)), "\n")
 	for _, c := range changes {
 		if !strings.Contains(got, c.want) {
 			t.Errorf("replacing %q with %q in %s did not report %q", c.from, c.to, c.file, c.want)

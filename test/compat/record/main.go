@@ -25,9 +25,10 @@ func run(ctx context.Context, args []string) error {
 	tree := os.DirFS(".")
 	facts, factsErr := compat.Surface(tree) //nolint:contextcheck // the plugin's commands are listed, not run
 	flags, flagsErr := compat.ManagerFlags(ctx, args[0])
+	shown, shownErr := compat.Shown(tree, append(facts, flags...))
 	manifests, manifestsErr := compat.Manifests(tree)
-	if err := errors.Join(factsErr, flagsErr, manifestsErr); err != nil {
+	if err := errors.Join(factsErr, flagsErr, shownErr, manifestsErr); err != nil {
 		return err
 	}
-	return compat.Record{Facts: append(facts, flags...), Manifests: manifests}.Write(args[1])
+	return compat.Record{Facts: shown, Manifests: manifests}.Write(args[1])
 }

@@ -30,7 +30,7 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 	const uuid = "0a0a0a0a-0a0a-0a0a-0a0a-0a0a00000000"
 	members := []planner.Member{{Name: "db-0", Incarnation: "i-0"}, {Name: "db-1", Incarnation: "i-1"}}
 	want := planner.Report{
-		State: planner.StateRunning, Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Donating: true,
+		State: planner.StateRunning, Intact: true, AppliedEpoch: 2, AppliedRevision: 8, Ready: true, Donating: true, BackupLease: true,
 		Marker: planner.Of(planner.Marker{
 			ClusterUID: "uid", Incarnation: "i-0", Epoch: 2, Revision: 8, Primary: "db-0", Role: planner.RolePrimary,
 			InSync: members, MinInSync: 2, Members: members, WaitFor: 1, Open: true, Initialized: true,
@@ -50,9 +50,6 @@ func TestSnapshotsOfEveryReleaseAreUnderstood(t *testing.T) {
 		if err := proto.Unmarshal(golden.Hex(t, file), &snapshot); err != nil {
 			t.Fatal(err)
 		}
-		// Releases before 0.3.0 have no backups, and their donors always serve an instance.
-		release := filepath.Base(filepath.Dir(file))
-		want.BackupLease = release != "0.1.0" && release != "0.2.0"
 		if diff := cmp.Diff(want, Report(&snapshot), facts); diff != "" {
 			t.Errorf("%s is understood otherwise (-want +got):\n%s", file, diff)
 		}
