@@ -206,7 +206,7 @@ bench-autopilot: ## Measure the autopilot against fixed sizes, and commits with 
 	$(call on_cluster,RUNS=$(AUTOPILOT_RUNS) AUTOPILOT_SECONDS=$(AUTOPILOT_SECONDS) go test -tags bench -count=1 -timeout 0 -v -run "^Test(Autopilot|ReadReplicaCommit)$$" ./test/bench)
 
 .PHONY: bench-commit
-bench-commit: ## Measure commit latency and throughput, against other replication modes and the settings of 0.4.0 (RUNS=…, PEER_RUNS=…).
+bench-commit: ## Measure commit latency and throughput, against other replication modes (RUNS=…, PEER_RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) PEER_RUNS=$(PEER_RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestCommit$$" ./test/bench)
 
 .PHONY: bench-rejoin

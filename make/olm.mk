@@ -78,8 +78,8 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	mv bundle '$(RELEASED_BUNDLES)/$(VERSION)' && mv _output/bundle bundle
 	$(MAKE) --no-print-directory catalog
 
-# The releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
-RELEASED := 0.1.0=24601ab 0.2.0=1bd0e48 0.3.0=2a4b9bfa 0.4.0=7da5ed8d 0.5.0=6b275e84
+# The supported releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
+RELEASED := 0.5.0=6b275e84
 
 .PHONY: images-released
 images-released: $(foreach release,$(RELEASED),$(IMAGE_DIR)/mysql-operator-$(firstword $(subst =, ,$(release))).tar) ## Build the operator images of earlier releases from their commits.
@@ -111,7 +111,7 @@ catalog: $(TOOL_opm) ## Render catalog/ from its template, with all releases and
 	$(TOOL_opm) validate catalog
 
 .PHONY: catalog-promote
-catalog-promote: ## Add a release to a channel (CHANNEL=fast-v0 VERSION=0.3.0).
+catalog-promote: ## Add a release to a channel (CHANNEL=fast-v0 VERSION=0.6.0).
 	$(DEVCATALOG) promote --template $(ROOT)/$(CATALOG_TEMPLATE) --released $(ROOT)/$(RELEASED_BUNDLES) --channel '$(CHANNEL)' --version '$(VERSION)'
 	$(MAKE) --no-print-directory catalog
 

@@ -5,7 +5,7 @@ on:
   workflow_dispatch:
     inputs:
       version:
-        description: Release, for example 0.2.0
+        description: Release, for example 0.6.0
         required: true
       channel:
         description: Channel to add it to

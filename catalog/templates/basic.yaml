@@ -11,19 +11,7 @@ entries:
   package: keelson-mysql-operator
   name: candidate-v0
   entries:
-  - name: keelson-mysql-operator.v0.1.0
-  - name: keelson-mysql-operator.v0.2.0
-    replaces: keelson-mysql-operator.v0.1.0
-    skipRange: ">=0.1.0 <0.2.0"
-  - name: keelson-mysql-operator.v0.3.0
-    replaces: keelson-mysql-operator.v0.2.0
-    skipRange: ">=0.2.0 <0.3.0"
-  - name: keelson-mysql-operator.v0.4.0
-    replaces: keelson-mysql-operator.v0.3.0
-    skipRange: '>=0.3.0 <0.4.0'
   - name: keelson-mysql-operator.v0.5.0
-    replaces: keelson-mysql-operator.v0.4.0
-    skipRange: '>=0.4.0 <0.5.0'
   - name: keelson-mysql-operator.v0.6.0
     replaces: keelson-mysql-operator.v0.5.0
     skipRange: '>=0.5.0 <0.6.0'
@@ -31,52 +19,12 @@ entries:
   package: keelson-mysql-operator
   name: fast-v0
   entries:
-  - name: keelson-mysql-operator.v0.1.0
-  - name: keelson-mysql-operator.v0.2.0
-    replaces: keelson-mysql-operator.v0.1.0
-    skipRange: ">=0.1.0 <0.2.0"
-  - name: keelson-mysql-operator.v0.3.0
-    replaces: keelson-mysql-operator.v0.2.0
-    skipRange: '>=0.2.0 <0.3.0'
-  - name: keelson-mysql-operator.v0.4.0
-    replaces: keelson-mysql-operator.v0.3.0
-    skipRange: '>=0.3.0 <0.4.0'
   - name: keelson-mysql-operator.v0.5.0
-    replaces: keelson-mysql-operator.v0.4.0
-    skipRange: '>=0.4.0 <0.5.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: stable-v0
   entries:
-  - name: keelson-mysql-operator.v0.1.0
-  - name: keelson-mysql-operator.v0.2.0
-    replaces: keelson-mysql-operator.v0.1.0
-    skipRange: ">=0.1.0 <0.2.0"
-  - name: keelson-mysql-operator.v0.3.0
-    replaces: keelson-mysql-operator.v0.2.0
-    skipRange: '>=0.2.0 <0.3.0'
-  - name: keelson-mysql-operator.v0.4.0
-    replaces: keelson-mysql-operator.v0.3.0
-    skipRange: '>=0.3.0 <0.4.0'
   - name: keelson-mysql-operator.v0.5.0
-    replaces: keelson-mysql-operator.v0.4.0
-    skipRange: '>=0.4.0 <0.5.0'
-- schema: olm.deprecations
-  package: keelson-mysql-operator
-  entries:
-  - reference:
-      schema: olm.bundle
-      name: keelson-mysql-operator.v0.1.0
-    message: >-
-      This release can lose data. A cluster that is recreated over its PVCs may start without acknowledged writes, and Argo CD may delete the PVCs of a cluster that it manages. Upgrade to 0.2.0, which is available in every channel.
-- schema: olm.bundle
-  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.1.0
-- schema: olm.bundle
-  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.2.0
-- schema: olm.bundle
-  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.3.0
-- schema: olm.bundle
-  image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.4.0
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.5.0
 - schema: olm.bundle

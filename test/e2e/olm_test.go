@@ -40,8 +40,8 @@ const (
 // csv is the name of the ClusterServiceVersion of a release.
 func csv(release string) string { return olmPackage + ".v" + release }
 
-// oldestRelease is where the upgrades start. Its predecessor is deprecated.
-const oldestRelease = "0.2.0"
+// oldestRelease is where the upgrades start.
+const oldestRelease = "0.5.0"
 
 // olmStep is one subtest of TestOLM.
 type olmStep struct {
@@ -62,9 +62,6 @@ func upgradeTo(release string) []olmStep {
 			besideOtherClusters(t, func() { upgrade(t, c, a) })
 		}
 	}
-	if release == "0.3.0" {
-		steps = append(steps, olmStep{"a database waits for the restart, and says so", databaseNeedsRestart})
-	}
 	steps = append(steps,
 		olmStep{"the new operator replaces a primary whose manager is from the previous release", primaryKilled},
 		olmStep{"an instance with the new manager replicates from one with the old manager", newManager},
@@ -77,7 +74,7 @@ func upgradeTo(release string) []olmStep {
 	return steps
 }
 
-// upgrades approves a release and waits for its operator. From 0.4.0 on, OLM replaces the operator's pods only once.
+// upgrades approves a release and waits for its operator. OLM must replace the operator's pods only once.
 func upgrades(t *testing.T, c *mysqlv1.MySQLCluster, release string) {
 	t.Helper()
 	before, err := webhookCertificate(t.Context())
@@ -87,8 +84,7 @@ func upgrades(t *testing.T, c *mysqlv1.MySQLCluster, release string) {
 	operates(t, c)
 	after, err := webhookCertificate(t.Context())
 	must(t, err)
-	t.Logf("OLM has issued another webhook certificate: %t", before.UID != after.UID)
-	if before.UID != after.UID && release != "0.3.0" {
+	if before.UID != after.UID {
 		t.Error("the webhook certificate was deleted with the replaced release, which causes a second rollout")
 	}
 }
@@ -109,13 +105,13 @@ func TestOLM(t *testing.T) {
 	var steps, restores []olmStep
 	var current recoveryPoint
 	for _, release := range version.Releases() {
-		if release.Version == oldestRelease {
-			break
-		}
 		if release.Version != newest.Version {
 			point := &recoveryPoint{afterBackup: true}
 			steps = append([]olmStep{{release.Version + ": it backs up and archives", point.record}}, steps...)
 			restores = append(restores, olmStep{"it is restored from the backup and archive of " + release.Version, point.restore})
+		}
+		if release.Version == oldestRelease {
+			break
 		}
 		steps = append(upgradeTo(release.Version), steps...)
 	}
@@ -196,14 +192,6 @@ func blocksUpgradeUntilRestart(t *testing.T, c *mysqlv1.MySQLCluster, a app, rel
 	eventually(t, 2*time.Minute, func() error { return releaseUpgradeable(t.Context(), release, metav1.ConditionFalse, 0) })
 	a.underLoad(t, func() { install(t, c).shows(t, []string{"All instances are restarted"}, "restart") })
 	eventually(t, 2*time.Minute, func() error { return releaseUpgradeable(t.Context(), release, metav1.ConditionTrue, 0) })
-}
-
-// databaseNeedsRestart verifies the answer for instance managers of 0.2.0, which cannot create databases.
-func databaseNeedsRestart(t *testing.T, c *mysqlv1.MySQLCluster, _ app) {
-	database := &mysqlv1.MySQLDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "early"}}
-	database.Spec.MySQLClusterRef.Name = c.Name
-	must(t, env.Create(t.Context(), database))
-	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonRestartRequired)
 }
 
 // blocksUpgradeDuringBootstrap verifies that Upgradeable is False while a cluster is bootstrapping. The condition stays

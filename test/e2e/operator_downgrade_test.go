@@ -38,11 +38,9 @@ func TestUpgradeOfTheChartIsRolledBack(t *testing.T) {
 	}
 	restartsNothing(t, c, a, func() { helm.run(t, helmArguments("upgrade", "../../charts/mysql-operator", images.current)...) })
 	restart(images.current)
-	must(t, env.BoundCatchUp(t.Context(), c, catchUpBound))
 	point := recoveryPoint{afterBackup: true}
 	point.record(t, c, a)
 
-	mergePatch(t, c.DeepCopy(), `{"spec":{"failover":{"maxCatchUpTime":null}}}`)
 	ready(t, c, upgradeTimeout)
 	restartsNothing(t, c, a, func() {
 		helm.run(t, "rollback", helmRelease, "--namespace", naming.OperatorNamespace, "--wait")

@@ -64,9 +64,6 @@ func TestChannelsDoNotEndWithDeprecatedRelease(t *testing.T) {
 			deprecated[entry.Reference.Name] = true
 		}
 	}
-	if !deprecated[packageCSV+".v0.1.0"] {
-		t.Errorf("the catalog deprecates %v, want 0.1.0 among them", deprecated)
-	}
 	for name, entries := range channels(t) {
 		if newest := entries[len(entries)-1].Name; deprecated[newest] {
 			t.Errorf("channel %s ends with %s, which is deprecated", name, newest)

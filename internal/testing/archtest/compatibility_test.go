@@ -23,15 +23,15 @@ const platforms = `
 | Component | Status |
 |---|---|
 | MySQL 9.7 from Debian, with all end-to-end tests | **tested** |
-| MySQL 8.0 and 8.4 from conda-forge, with the end-to-end tests of upgrades, and on 0.4.0 also with the core tests | **tested** |
+| MySQL 8.0 and 8.4 from conda-forge, with the end-to-end tests of upgrades | **tested** |
 | The official MySQL image. The operator needs only mysqld, mysql, mysqldump, sh and cat on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
 | cgroup v2 on Linux 6.1 in QEMU: the instance manager and mysqld, without Kubernetes | **tested** |
 | cgroup v2: the failover after an OOM kill of the whole container | imitated |
-| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, each upgrade from 0.2.0 to 0.5.0, removal and reinstallation under load | **tested** |
+| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, the upgrade to 0.5.0, removal and reinstallation under load | **tested** |
 | OLM v1 | *not tested* |
-| Helm 4.3: installation of 0.4.0, and the upgrade to 0.5.0 and its rollback under load | **tested** |
+| Helm 4.3: installation, and the upgrade to 0.5.0 and its rollback under load | **tested** |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |
 | IPv6, another cluster domain and default-deny policies, with backups, restores, an import, a standby, users and the router | **tested** |
 | OpenShift: assigned UIDs and the enforcement of owner references | imitated |
@@ -116,13 +116,17 @@ func drawMySQLUpgrades(page *strings.Builder) {
 	}
 }
 
-// drawReleaseCommits lists the commits from which make/olm.mk rebuilds earlier releases.
+// unsupportedReleases are the commits that identify the formats of older backups and volumes.
+const unsupportedReleases = "0.1.0=24601ab 0.2.0=1bd0e48 0.3.0=2a4b9bfa 0.4.0=7da5ed8d"
+
+// drawReleaseCommits lists the unsupported releases, and the commits from which make/olm.mk rebuilds the others.
 func drawReleaseCommits(t *testing.T, page *strings.Builder) {
 	t.Helper()
 	_, rest, _ := strings.Cut(string(read(t, "make/olm.mk")), "\nRELEASED := ")
 	releases, _, _ := strings.Cut(rest, "\n")
-	page.WriteString("\n## Release commits\n\n| Release | Commit |\n|---|---|\n")
-	for release := range strings.FieldsSeq(releases) {
+	page.WriteString("\n## Release commits\n\nReleases before 0.5.0 were never published. Their commits identify the formats of the data that they stored.\n\n" +
+		"| Release | Commit |\n|---|---|\n")
+	for release := range strings.FieldsSeq(unsupportedReleases + " " + releases) {
 		number, commit, _ := strings.Cut(release, "=")
 		fmt.Fprintf(page, "| %s | `%s` |\n", number, commit)
 	}

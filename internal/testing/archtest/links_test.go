@@ -51,8 +51,7 @@ func TestMarkdownLinksResolve(t *testing.T) {
 // A released bundle never changes, so the pages and headings that it links to must stay.
 func TestClusterServiceVersionLinksResolve(t *testing.T) {
 	link := regexp.MustCompile(`https://github\.com/keelson-dev/mysql-operator/(?:blob|tree)/main/([\w./-]*\w)(?:#([\w-]+))?`)
-	// The pages that the first two releases link to no longer exist.
-	names := files(t, "*.clusterserviceversion.yaml", ":(exclude)test/olm/bundles/0.1.0", ":(exclude)test/olm/bundles/0.2.0")
+	names := files(t, "*.clusterserviceversion.yaml")
 	if len(names) == 0 {
 		t.Fatal("found no ClusterServiceVersion")
 	}

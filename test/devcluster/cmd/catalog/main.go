@@ -76,7 +76,7 @@ func promoteCommand() *cobra.Command {
 	cmd.Flags().StringVar(&template, "template", "", "basic template")
 	cmd.Flags().StringVar(&released, "released", "", "directory with the bundles of all releases")
 	cmd.Flags().StringVar(&channel, "channel", "", "channel, for example fast-v0")
-	cmd.Flags().StringVar(&version, "version", "", "release, for example 0.2.0")
+	cmd.Flags().StringVar(&version, "version", "", "release, for example 0.6.0")
 	for _, flag := range []string{"template", "released", "channel", "version"} {
 		_ = cmd.MarkFlagRequired(flag)
 	}
