@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -36,7 +37,13 @@ func (m *roomMaker) prepare(ctx context.Context, copies []*repository.Repository
 	}
 	// Otherwise a good backup would yield to the parts of a killed upload. They cannot be deleted during this one.
 	m.failure = m.deleteUnfinished(ctx, copies[:1])
-	makeRoom := func(ctx context.Context) bool { return m.awaitExpansion(ctx) || m.mayFit(ctx) && m.yieldOldest(ctx) }
+	makeRoom := func(ctx context.Context, stored, size int64) bool {
+		if m.awaitExpansion(ctx) {
+			return true
+		}
+		m.failure = m.checkYield(ctx, stored, size)
+		return m.failure == nil && m.yieldOldest(ctx)
+	}
 	return append([]*repository.Repository{m.repo.WhenFull(makeRoom)}, copies[1:]...)
 }
 
@@ -54,19 +61,40 @@ func (m *roomMaker) awaitExpansion(ctx context.Context) bool {
 	return time.Since(m.fullTime) < timeout && backoff.Sleep(ctx, expansionPollInterval)
 }
 
-// mayFit keeps a backup that would fail anyway from taking the older ones with it. Only a physical one knows its size.
-func (m *roomMaker) mayFit(ctx context.Context) bool {
-	progress := m.Report.Status().Progress
-	if progress.Stage != task.StageUploading || progress.Total == 0 {
-		return true
-	}
-	h, err := m.repo.History(ctx, m.Task.Timeline)
+// checkYield keeps a backup that fails from taking the older ones with it. Only a physical one knows its size.
+func (m *roomMaker) checkYield(ctx context.Context, stored, size int64) error {
+	h, errHistory := m.lastHistory(ctx)
+	pins, errPins := m.repo.Pins(ctx, time.Now())
 	volume, errVolume := measure(m.Task.Stores[0].Mount)
-	m.failure = errors.Join(err, errVolume)
-	if m.failure == nil && h.CannotMakeRoom(m.Task.Backup.Yielding, progress.Total-progress.Bytes, volume.FreeBytes) {
-		m.failure = errors.New("the remaining backups are kept, because deleting them would not make enough room")
+	if err := errors.Join(errHistory, errPins, errVolume); err != nil {
+		return err
 	}
-	return m.failure == nil
+	shortage := plan.Shortage{
+		Yielding: m.Task.Backup.Yielding, Stored: stored, VolumeBytes: volume.Bytes,
+		// A restored timeline pins what it was restored from until it has a backup.
+		Pinned: len(pins) > 0 || h.Timeline.ID != m.Task.Timeline.ID,
+		// More is reported as free if a quota or the inodes are exhausted.
+		Free: min(volume.FreeBytes, size),
+	}
+	if progress := m.Report.Status().Progress; progress.Stage == task.StageUploading {
+		shortage.DataBytes, shortage.ReadBytes = progress.Total, progress.Bytes
+	}
+	return h.CheckYield(shortage)
+}
+
+// lastHistory returns that of the current timeline, or of the one that it has replaced while it has no backup.
+func (m *roomMaker) lastHistory(ctx context.Context) (plan.History, error) {
+	timelines, err := readTimelines(ctx, m.repo)
+	if err != nil {
+		return plan.History{}, err
+	}
+	h, err := m.repo.History(ctx, currentTimeline(timelines, m.Task.Timeline))
+	for range timelines {
+		if replaced, found := timelines.Find(h.Timeline.Replaces); found && len(h.Backups) == 0 {
+			h, err = m.repo.History(ctx, replaced)
+		}
+	}
+	return h, err
 }
 
 // yieldOldest deletes the first yielding backup that retention can do without, and reports whether there was one.

@@ -44,14 +44,15 @@ func (s site) yielding(id string, ids ...string) Runner {
 // write stores a backup of random bytes in the way that a Job does.
 func (s site) write(r Runner, size int64) (yielded []string, err error) {
 	ctx, room := s.t.Context(), &roomMaker{Runner: r, repo: s.repo, result: &task.BackupResult{}}
-	upload, err := repository.BeginUpload(ctx, room.prepare(ctx, []*repository.Repository{s.repo}), "first", r.Task.Backup.ID, time.Now())
+	upload, err := repository.BeginUpload(ctx, room.prepare(ctx, []*repository.Repository{s.repo}), s.task.Timeline.ID, r.Task.Backup.ID, time.Now())
 	must(s.t, err)
+	defer r.begin(task.StageStarting, 0) // a retry has a new Job
 	if r.Task.Backup.Method == plan.Physical {
 		r.begin(task.StageUploading, size)
 	}
-	parts, _, err := upload.Write(ctx, io.LimitReader(rand.Reader, size))
+	parts, dataSize, err := upload.Write(ctx, io.TeeReader(io.LimitReader(rand.Reader, size), progressWriter{r.Report}))
 	if err == nil {
-		_, err = upload.Commit(ctx, plan.Manifest{Method: plan.Physical, Time: time.Now(), Parts: parts})
+		_, err = upload.Commit(ctx, plan.Manifest{Method: plan.Physical, Time: time.Now(), Parts: parts, DataSize: dataSize})
 	}
 	return room.result.Yielded, errors.Join(err, upload.Close(ctx))
 }
@@ -84,6 +85,58 @@ func TestNoBackupYieldsToOneThatCannotFit(t *testing.T) {
 	_, err := s.write(r, backupSize*3/2)
 	must(t, err)
 	s.want("c", "d", "e")
+}
+
+func TestFailingBackupsDeleteNoMoreThanAUsualOne(t *testing.T) {
+	const usual = repository.PartSize * 5 / 4
+	ids := []string{"a", "b", "c", "d", "e"}
+	for _, method := range []plan.Method{plan.Logical, plan.Physical} {
+		s, fill := smallVolume(t, "size=52m")
+		for _, id := range ids {
+			_, err := s.write(s.yielding(id), usual)
+			must(t, err)
+		}
+		fill()
+		// The four that may yield are nearly enough, so the size of a physical backup does not rule it out.
+		r := s.yielding("huge", ids...)
+		r.Task.Backup.Method = method
+		for range 2 {
+			if _, err := s.write(r, 5*usual); !errors.Is(err, objectstore.ErrFull) {
+				t.Errorf("%s: got %v", method, err)
+			}
+			s.want("c", "d", "e")
+		}
+		for _, id := range []string{"f", "g"} {
+			_, err := s.write(s.yielding(id, ids...), usual*6/5)
+			must(t, err)
+		}
+		s.want("d", "e", "f", "g")
+	}
+}
+
+func TestMoreBackupsYieldToOneThatIsKnownToFit(t *testing.T) {
+	s := crowded(t, "a", "b", "c", "d", "e")
+	r := s.yielding("f", "a", "b", "c", "d", "e")
+	r.Task.Backup.Method = plan.Physical
+	must(t, unix.Mount("", s.task.Stores[0].Mount, "", unix.MS_REMOUNT, "size=4120k")) // for the pin
+	must(t, s.repo.PutPin(t.Context(), plan.Pin{ID: "pin", Expires: ago(-1), Timelines: []string{"first"}, Backups: []string{"d"}}))
+	if _, err := s.write(r, backupSize*7/2); !errors.Is(err, objectstore.ErrFull) {
+		t.Errorf("beside a pinned backup, got %v", err)
+	}
+	s.want("c", "d", "e")
+	must(t, s.repo.PutPin(t.Context(), plan.Pin{ID: "pin", Expires: ago(1)}))
+	_, err := s.write(r, backupSize*7/2)
+	must(t, err)
+	s.want("e", "f")
+}
+
+func TestBackupsOfAReplacedTimelineYield(t *testing.T) {
+	first := crowded(t, "a", "b", "c")
+	must(t, unix.Mount("", first.task.Stores[0].Mount, "", unix.MS_REMOUNT, "size=4200k"))
+	second := first.on(plan.Timeline{ID: "second", Replaces: "first", Created: time.Now()})
+	_, err := second.write(second.yielding("d", "a", "b", "c"), backupSize)
+	must(t, err)
+	first.want("b", "c")
 }
 
 func TestJobMakesRoomForItsBackupAndForTheArchive(t *testing.T) {

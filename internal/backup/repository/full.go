@@ -7,13 +7,18 @@ import (
 	"errors"
 	"io"
 	"sync"
+	"sync/atomic"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 )
 
+// MakeRoom tries to free space for an object of a size, and reports whether to write it again. stored is the sum of the
+// objects that have been written.
+type MakeRoom func(ctx context.Context, stored, size int64) bool
+
 // WhenFull returns a repository that repeats a write to a full store for as long as makeRoom returns true. The calls
-// of makeRoom do not overlap, and must not write to the returned repository.
-func (r *Repository) WhenFull(makeRoom func(context.Context) bool) *Repository {
+// of makeRoom do not overlap with each other or with a write, and must not write to the returned repository.
+func (r *Repository) WhenFull(makeRoom MakeRoom) *Repository {
 	changed := *r
 	changed.store = &fullStore{Store: r.store, makeRoom: makeRoom}
 	return &changed
@@ -22,20 +27,34 @@ func (r *Repository) WhenFull(makeRoom func(context.Context) bool) *Repository {
 type fullStore struct {
 	objectstore.Store
 
-	mu       sync.Mutex
-	makeRoom func(context.Context) bool
+	// mu keeps unfinished writes from taking space that makeRoom would count as neither stored nor free.
+	mu       sync.RWMutex
+	stored   atomic.Int64
+	makeRoom MakeRoom
 }
 
 func (s *fullStore) Put(ctx context.Context, key string, content io.ReaderAt, size int64) error {
-	if err := s.Store.Put(ctx, key, content, size); !errors.Is(err, objectstore.ErrFull) {
+	s.mu.RLock()
+	err := s.put(ctx, key, content, size)
+	s.mu.RUnlock()
+	if !errors.Is(err, objectstore.ErrFull) {
 		return err
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	// The write comes first. Otherwise each of the parallel writes that failed would make room again.
 	for {
-		if err := s.Store.Put(ctx, key, content, size); !errors.Is(err, objectstore.ErrFull) || !s.makeRoom(ctx) {
+		err := s.put(ctx, key, content, size)
+		if !errors.Is(err, objectstore.ErrFull) || !s.makeRoom(ctx, s.stored.Load(), size) {
 			return err
 		}
 	}
+}
+
+func (s *fullStore) put(ctx context.Context, key string, content io.ReaderAt, size int64) error {
+	err := s.Store.Put(ctx, key, content, size)
+	if err == nil {
+		s.stored.Add(size)
+	}
+	return err
 }
