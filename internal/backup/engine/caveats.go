@@ -45,7 +45,7 @@ func (w *restoration) noteLimitsOfDump(ctx context.Context, db *sql.DB, backup p
 	for _, xid := range backup.MissingXIDs {
 		w.mayDiffer(causeXA, xid, "")
 	}
-	return err
+	return errors.Join(err, w.noteWarningsOfDump(ctx, db, backup))
 }
 
 // noteOtherEngines records the tables that are empty in a physical backup, and in every clone of the restored data.

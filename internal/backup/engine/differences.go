@@ -29,6 +29,9 @@ const (
 	causeXA      = "xa"
 )
 
+// anyTable stands for the tables of a difference that the data does not name.
+const anyTable = "any table"
+
 // difference is a table whose rows may differ from the source's.
 type difference struct {
 	cause string
@@ -43,7 +46,7 @@ func (w *restoration) mayDiffer(cause, table, detail string) {
 
 // isRestored reports whether a task uses a table. It ignores case, as a server may do.
 func isRestored(t task.Task, table string) bool {
-	return t.Kind != task.KindTables || slices.ContainsFunc(t.Tables.Objects, func(o task.Object) bool {
+	return t.Kind != task.KindTables || table == anyTable || slices.ContainsFunc(t.Tables.Objects, func(o task.Object) bool {
 		if o.Table != "" {
 			return strings.EqualFold(table, identifier.Quote(o.Database, o.Table))
 		}
