@@ -91,7 +91,15 @@ func TestImportBesideRouterAndHibernation(t *testing.T) {
 	router.reaches(t, naming.PortRouterWrites, primary)
 	m.reaches(t, mysqlv1.ReasonImportCompleted)
 
-	finishes(t, beginRestore(t, m.c, &mysqlv1.RecoveryTarget{GTID: strings.Replace(following, ":1-", ":", 1)}), mysqlv1.OperationCompleted, "")
+	restore := beginRestore(t, m.c, &mysqlv1.RecoveryTarget{GTID: strings.Replace(following, ":1-", ":", 1)})
+	eventually(t, backupTimeout, func() error {
+		if got := read(t, m.c).Status.Restore; got == nil || got.Finding == "" {
+			return fmt.Errorf("the restore does not wait for acceptance: %+v", got)
+		}
+		return nil
+	})
+	mergePatch(t, restore, fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, naming.AnnotationAccept, read(t, m.c).Status.Restore.Finding))
+	finishes(t, restore, mysqlv1.OperationCompleted, "")
 	primary = ready(t, m.c, importTimeout).Status.HA.Primary
 	router.reaches(t, naming.PortRouterWrites, primary)
 	if got := mustLocal(t, m.c.Namespace, primary, marker); got != "2\t0" {

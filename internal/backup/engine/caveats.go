@@ -57,6 +57,15 @@ func (w *restoration) noteOtherEngines(ctx context.Context, db *sql.DB) error {
 	return err
 }
 
+// noteImport records that an import was unfinished. Only the cluster's status knew which tables awaited a repair.
+func (w *restoration) noteImport(ctx context.Context, db *sql.DB) error {
+	found, err := queryStrings(ctx, db, listImportRecord)
+	if len(found) > 0 {
+		w.mayDiffer(causeImport, anyTable, "")
+	}
+	return err
+}
+
 // warnAboutNumbers names the tables whose rows a replayed ALTER TABLE may have numbered in another order.
 func (w *restoration) warnAboutNumbers(ctx context.Context, db *sql.DB) error {
 	var names []string

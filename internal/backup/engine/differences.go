@@ -27,6 +27,7 @@ const (
 	causeDump    = "dump"
 	causeEngine  = "engine"
 	causeXA      = "xa"
+	causeImport  = "import"
 )
 
 // anyTable stands for the tables of a difference that the data does not name.
@@ -70,6 +71,8 @@ func findingOf(t task.Task, timeline string, differences []difference) finding.F
 		{causeDump, "columns of %s may differ from the source's, because the dump does not hold them exactly; a physical backup does"},
 		{causeEngine, "the rows of %s are missing, because only InnoDB tables are cloned; a logical backup has them"},
 		{causeXA, "the prepared XA transactions %s are missing from the dump; a physical backup has them"},
+		{causeImport, "the rows of %s may differ from the source's, because this point is before the cutover of an import, when " +
+			"tables can await their comparison or repair; a target after the cutover is exact"},
 	} {
 		var tables []string
 		for _, d := range differences {

@@ -108,7 +108,7 @@ func (w *restoration) makeRoom(ctx context.Context, db *sql.DB) error {
 
 // endImport removes the account and the record of an import that was unfinished at the restored point.
 func (w *restoration) endImport(ctx context.Context, db *sql.DB) error {
-	found, err := queryStrings(ctx, db, listTables+` AND TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '`+naming.TableImport+`'`)
+	found, err := queryStrings(ctx, db, listImportRecord)
 	if err != nil || len(found) == 0 {
 		return err
 	}
@@ -119,6 +119,9 @@ func (w *restoration) endImport(ctx context.Context, db *sql.DB) error {
 // listTables selects quoted table names. A condition can be appended.
 const listTables = `SELECT CONCAT(sys.quote_identifier(TABLE_SCHEMA), '.', sys.quote_identifier(TABLE_NAME))
 	FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE'`
+
+// listImportRecord selects a table that exists until the cutover of an import.
+const listImportRecord = listTables + ` AND TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '` + naming.TableImport + `'`
 
 // drill checks every table of the restored data.
 func (w *restoration) drill(ctx context.Context, server *tempserver.Server) error {

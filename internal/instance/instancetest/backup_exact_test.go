@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -66,12 +67,14 @@ func TestLogicalAndPhysicalBackupsKeepValuesAndPreparedTransactions(t *testing.T
 	}
 
 	w.script("db-0", inexactTable)
+	w.script("db-0", "CREATE TABLE mysql."+naming.TableImport+" (id INT PRIMARY KEY)")
 	w.script("db-0", "XA START 'd'; DELETE FROM app.t; XA END 'd'; XA PREPARE 'd'; FLUSH BINARY LOGS; PURGE BINARY LOGS BEFORE NOW() + INTERVAL 1 DAY")
 	k = w.volumeTasks()
 	if got := k.tryDump("purged"); got.Error != "" || !strings.Contains(strings.Join(got.Backup.Warnings, ""), "X'64',X'',1") {
 		t.Errorf("a dump after the binlog was purged ends with %s %+v", got.Error, got.Backup)
 	}
 	if got := k.run(k.drill(task.Restore{SnapshotID: "purged"})); got.Error != "" || !strings.Contains(got.Restore.Finding.Message, "X'64',X'',1") ||
+		!strings.Contains(got.Restore.Finding.Message, "before the cutover of an import") ||
 		!strings.HasPrefix(got.Restore.Finding.Message, "columns of `app`.`clock` may differ") {
 		t.Errorf("the restore of that dump ends with %s %+v", got.Error, got.Restore)
 	}
