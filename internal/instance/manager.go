@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/hosts"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/lostfound"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/instance/peers"
@@ -216,6 +217,10 @@ func New(ctx context.Context, cfg Config, sup *supervisor.Supervisor) (*Manager,
 		return nil, fmt.Errorf("get the mysqld version: %w", ctx.Err())
 	}
 	m.hub = server.NewHub(&wire.Snapshot{Instance: cfg.Instance, ManagerId: m.id, BootId: cfg.BootID, ManagerVersion: cfg.Version})
+	lostfound.Report(cfg.Paths, m.hub)
+	if saved := lostfound.OnlyCopy(m.hub, marker.Lost{}); saved != "" {
+		m.hub.Amend(func(s *wire.Snapshot) { s.OnlyCopy = saved })
+	}
 	return m, nil
 }
 
@@ -309,6 +314,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.log.Info("Starting instance manager", naming.LogInstance, m.cfg.Instance, "mysqld", m.launcher.Version.String(),
 		"manager", m.cfg.Version)
 	m.tasks.Go(func() { m.volume.Run(services) })
+	m.tasks.Go(func() { lostfound.Watch(services, m.cfg.Paths, m.hub) })
 	m.tasks.Go(func() { m.reportDiskHangs(services) })
 	m.tasks.Go(func() {
 		observer := m.peers.Observer()

@@ -64,6 +64,7 @@ func newStoppedManager(t *testing.T, dir string) *Manager {
 	}
 	t.Cleanup(func() { _ = lock.Close() })
 	return &Manager{
+		hub: server.NewHub(nil),
 		cfg: Config{Paths: paths, BootID: "now"}, log: logr.Discard(), store: store, lock: lock, volume: volume.New(paths.Probe()),
 		launcher: &mysqld.Launcher{
 			Supervisor: supervisor.New(), Paths: paths, Version: version.MySQL{Major: 9, Minor: 7, Patch: 4}, MemoryLimit: 1 << 30, Log: logr.Discard(),

@@ -28,6 +28,7 @@ func (m *Manager) removeData() error {
 		if err := lostfound.SaveLost(m.cfg.Paths, rec.Lost, m.log); err != nil {
 			return err
 		}
+		lostfound.Report(m.cfg.Paths, m.hub) // before Lost is cleared, or a snapshot would report neither
 	}
 	if err := bootstrap.RemoveData(m.cfg.Paths); err != nil || !rec.KeepsOldData() {
 		return err

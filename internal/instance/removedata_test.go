@@ -9,13 +9,14 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // The manager may exit between storing a clone order and starting the job, and the order may be repeated.
 func TestRemoveDataSavesErrantTransactionsFirst(t *testing.T) {
 	const errant, written = "00000000-0000-0000-0000-000000000001:5", "no server can read this"
-	m := &Manager{cfg: Config{Paths: layout.Paths{Data: t.TempDir()}}}
+	m := &Manager{cfg: Config{Paths: layout.Paths{Data: t.TempDir()}}, hub: server.NewHub(nil)}
 	p := m.cfg.Paths
 	must := func(err error) {
 		t.Helper()
@@ -45,6 +46,9 @@ func TestRemoveDataSavesErrantTransactionsFirst(t *testing.T) {
 	}
 	if got, err := os.ReadFile(filepath.Join(p.LostAndFound(), "7-i-binlog.000001")); string(got) != written {
 		t.Errorf("the saved file contains %q: %v", got, err)
+	}
+	if m.hub.Reports().Saved == "" {
+		t.Error("the saved file is not reported")
 	}
 	if r, _ := store.Get(); r.Lost != (marker.Lost{}) {
 		t.Errorf("Lost = %+v, want it cleared", r.Lost)

@@ -9,6 +9,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/lostfound"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/role"
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
@@ -170,9 +171,11 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	m.fillInbox(s)
 	s.ServerCertificate = &wire.ServerCertificate{}
 	if m.store == nil {
+		s.OnlyCopy = lostfound.OnlyCopy(m.hub, marker.Lost{})
 		return s
 	}
 	rec, found := m.store.Get()
+	s.OnlyCopy = lostfound.OnlyCopy(m.hub, rec.Lost)
 	s.ServerCertificate = wireServerCertificate(m.certs.Status(), v, rec.Order)
 	if found {
 		s.Marker, s.UpgradeFailed = rec.Wire(m.cfg.BootID), rec.UpgradeFailed()

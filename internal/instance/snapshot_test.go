@@ -9,6 +9,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -80,7 +81,7 @@ func TestReceiverIsNewForALimitedTime(t *testing.T) {
 // count and release a commit that only the removed replica had acknowledged.
 func TestOrderIsNotAppliedWithoutBarrier(t *testing.T) {
 	m := withDamagedBinlog(t)
-	m.volume = volume.New(m.cfg.Paths.Probe())
+	m.volume, m.hub = volume.New(m.cfg.Paths.Probe()), server.NewHub(nil)
 	order := marker.Order{Epoch: 3, Revision: 7, Role: wire.Role_ROLE_PRIMARY}
 	if err := m.store.Update(func(r marker.Record) (marker.Record, error) { r.Order = order; return r, nil }); err != nil {
 		t.Fatal(err)

@@ -21,7 +21,7 @@ func Next(v View) Plan {
 		switch {
 		case ordinal < desired:
 			plan.Decisions = append(plan.Decisions, v.keep(r))
-		case r.Pod.Exists || r.PVC:
+		case r.Pod.Exists || r.PVC && r.Retained == "":
 			plan.Decisions = append(plan.Decisions, v.remove(r))
 		}
 	}
@@ -54,7 +54,20 @@ func (v View) displacedMember(r Replica) bool {
 }
 
 func (r Replica) lacksData() bool {
-	return !r.PVC || r.Stored.State == mysqlv1.ReadReplicaRemoving || r.Report != nil && !r.Report.Initialized
+	removed := r.Stored.State == mysqlv1.ReadReplicaRemoving || r.Retained != "" && r.Stored.State == ""
+	return !r.PVC || removed || r.Report != nil && !r.Report.Initialized
+}
+
+// WhyRetained returns why the PVC must outlive the read replica, or "". It must be stored on the PVC while the pod
+// runs, because there is no report any more when the PVC is due for deletion.
+func (r Replica) WhyRetained() string {
+	switch {
+	case r.Report == nil:
+		return r.Retained
+	case r.Report.OnlyCopy == "" && r.Report.Errant:
+		return "it has errant transactions"
+	}
+	return r.Report.OnlyCopy
 }
 
 // pods returns the replica count of the StatefulSet. It is lowered by one pod at a time.
@@ -175,7 +188,7 @@ func (v View) reported(r Replica) Decision {
 	case report.Cloning:
 		return r.in(mysqlv1.ReadReplicaCloning, "")
 	case report.Unusable != "":
-		return v.whileOpen(r.in(mysqlv1.ReadReplicaDiverged, report.Unusable+"; it is re-cloned onto a new PVC"), ActionDeletePVC)
+		return v.replaceVolume(r)
 	case report.Empty:
 		return v.awaitClone(r)
 	case report.mismatched():
@@ -189,6 +202,17 @@ func (v View) reported(r Replica) Decision {
 		return r.in(mysqlv1.ReadReplicaDiverged, "it cannot replicate: "+report.Broken).with(ActionClone)
 	}
 	return v.follow(r)
+}
+
+// replaceVolume deletes an unusable PVC, unless only the user may discard what it holds.
+func (v View) replaceVolume(r Replica) Decision {
+	d := r.in(mysqlv1.ReadReplicaDiverged, r.Report.Unusable)
+	if r.Report.OnlyCopy != "" {
+		d.Message += "; it needs a new PVC, but " + r.Report.OnlyCopy + "; copy what you need, and delete the files or the PVC"
+		return d
+	}
+	d.Message += "; it is re-cloned onto a new PVC"
+	return v.whileOpen(d, ActionDeletePVC)
 }
 
 // mismatched reports whether mysqld refuses to start on the data.

@@ -104,6 +104,13 @@ func TestNextScales(t *testing.T) {
 		}, "1, Removing, Removing"},
 		{"PVC follows the pod", func(v *View, _, b *Replica) { v.Desired, b.Pod = 1, Pod{} }, "1, Serving*, Removing DeletePVC"},
 		{"PVC stays without a primary", func(v *View, _, b *Replica) { v.Desired, v.Open, b.Pod = 1, false, Pod{} }, "1, Serving*, Removing"},
+		{"a retained PVC stays", func(v *View, _, b *Replica) { v.Desired, b.Pod, b.Retained = 1, Pod{}, "why" }, "1, Serving*"},
+		{"a retained PVC takes no node", func(v *View, _, b *Replica) {
+			v.MemberNeedsNode, *b = true, Replica{Name: b.Name, PVC: true, Retained: "why"}
+		}, "1, Serving*"},
+		{"an unusable PVC with the only copy stays", func(_ *View, _, b *Replica) {
+			b.Report.Unusable, b.Report.OnlyCopy = "restored", "why"
+		}, "2, Serving*, Diverged"},
 		{"stopped", func(v *View, _, _ *Replica) { v.Stopped = "hibernating" }, "0, Stopped, Stopped"},
 		{"one that displaced a member yields", func(v *View, a, b *Replica) {
 			v.Unschedulable, a.Pod.ScheduledAt, b.Pod.ScheduledAt = []time.Time{now}, now.Add(-time.Hour), now.Add(-time.Second)

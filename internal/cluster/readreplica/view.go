@@ -56,6 +56,8 @@ type Replica struct {
 	Blocker             string
 	Pod                 Pod
 	PVC, PVCTerminating bool
+	// Retained is the reason that its PVC is marked with; see WhyRetained.
+	Retained string
 	// Report is nil unless its manager has reported recently. Silence is the time since the last report, or since the
 	// operator began to wait for one.
 	Report  *Report
@@ -95,6 +97,8 @@ type Report struct {
 	Initialized bool
 	// Unusable explains why the volume cannot be cloned over, and must be replaced.
 	Unusable string
+	// OnlyCopy names the discarded transactions that only its volume holds, or is empty.
+	OnlyCopy string
 	// Ordered is true if it has stored a command of the current HA state, and Source is the source in that command.
 	Ordered bool
 	Source  string

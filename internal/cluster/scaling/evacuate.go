@@ -147,16 +147,23 @@ func (v View) whyEvacuating() string {
 func (v View) inspect(i planner.Instance) (why string, final bool) {
 	r, reachable := live(i)
 	switch {
-	case !i.PVC || i.Unbound || r.State == planner.StateEmpty:
+	case !i.PVC || i.Unbound:
 		return "", true
+	case v.Volumes[i.Name].OnlyCopy != "":
+		return v.Volumes[i.Name].OnlyCopy, true
 	case !reachable:
 		return "it is unreachable, so its data cannot be compared with the primary's", i.Silence > contactTimeout
-	case r.State == planner.StateCloning:
+	case r.State == planner.StateEmpty || r.State == planner.StateCloning:
 		return "", true
 	}
 	if why := v.whyIrreplaceable(i); why != "" {
 		return why, true
 	}
+	return v.compareWithPrimary(r)
+}
+
+// compareWithPrimary is inspect for the transactions in an instance's data.
+func (v View) compareWithPrimary(r planner.Report) (why string, final bool) {
 	overdue := v.elapsed() > fenceTimeout
 	own, known := r.GTID.Get()
 	if r.State != planner.StateFenced || !known {

@@ -11,7 +11,7 @@ import (
 )
 
 // toReplace returns the instances that need a new volume, in order: those that are not in sync, the replicas from the
-// highest ordinal down, and the primary.
+// highest ordinal down, and the primary. One that waits for the user does not hold up those that can do without it.
 func (v View) toReplace() []planner.Instance {
 	outdated := v.Outdated()
 	list := slices.DeleteFunc(v.below(v.count()), func(i planner.Instance) bool {
@@ -19,8 +19,9 @@ func (v View) toReplace() []planner.Instance {
 		return temporary || !slices.Contains(outdated, i.Name) && !v.needsReclone(i)
 	})
 	rank := func(i planner.Instance) int {
+		out, free := !hasName(v.Cluster.HA.InSync, i.Name), !v.keepsOnlyCopy(i)
 		return slices.Index([]bool{
-			i.Unbound, i.Name == v.State.Instance, !hasName(v.Cluster.HA.InSync, i.Name), i.Name != v.Cluster.HA.Primary, true,
+			i.Unbound, i.Name == v.State.Instance, out && free, out, i.Name != v.Cluster.HA.Primary && free, free, true,
 		}, true)
 	}
 	slices.SortFunc(list, func(a, b planner.Instance) int { return cmp.Or(rank(a)-rank(b), b.Ordinal-a.Ordinal) })
@@ -51,10 +52,20 @@ func (v View) whyRefused(i planner.Instance) string {
 		return fmt.Sprintf("StorageClass %s does not exist; create it or change storage.storageClassName", v.Storage.Class)
 	case v.Cluster.Spec.Replicas == maxInstances && v.minimumCopies() == maxInstances:
 		return "every instance is required for writes, and no instance can be added; lower replication.minInSync"
+	case v.keepsOnlyCopy(i):
+		return fmt.Sprintf("the volume of %s is not replaced: %s; copy what you need and delete the files to continue%s",
+			i.Name, v.Volumes[i.Name].OnlyCopy, adviceReclone)
 	case v.needsReclone(i):
 		return ""
 	}
 	return v.whyTooSmall()
+}
+
+// keepsOnlyCopy reports whether a replacement would delete discarded transactions without the user's request. A restore
+// is no such request: it replaces the data, and leaves lost+found alone.
+func (v View) keepsOnlyCopy(i planner.Instance) bool {
+	volume := v.Volumes[i.Name]
+	return volume.OnlyCopy != "" && !volume.Reclone && !i.Unbound
 }
 
 // whyUsageUnknown returns what to wait for before it is known that the data fits, or "".

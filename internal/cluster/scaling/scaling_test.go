@@ -79,6 +79,10 @@ func TestScaleInRetainsVolumeThatMayBeTheOnlyCopy(t *testing.T) {
 		"errant":         func(v *View) { v.changeThird(func(r *planner.Report) { r.Errant = planner.Of(extra) }) },
 		"unusable":       func(v *View) { v.changeThird(func(r *planner.Report) { r.State = planner.StateQuarantined }) },
 		"unreachable":    func(v *View) { v.Cluster.Instances[2].Silence = time.Hour },
+		"lost+found": func(v *View) {
+			v.Volumes["c-2"] = Volume{UID: "old", OnlyCopy: "lost+found"}
+			v.changeThird(func(r *planner.Report) { r.State = planner.StateCloning })
+		},
 		"has not stopped": func(v *View) {
 			v.changeThird(func(r *planner.Report) { r.State = planner.StateStopping })
 		},
@@ -160,6 +164,33 @@ func TestReplacementIsAbortedIfPrimaryFailsFirst(t *testing.T) {
 	v.Cluster.Instances[0].Silence = time.Minute
 	if step := settle(t, &v); step.Action != ActionNone || Adjust(v).Instances[2].FenceWanted {
 		t.Errorf("Next() = %+v in %+v, want c-2 back in service", step, v.State)
+	}
+}
+
+func TestReplacementKeepsDiscardedTransactionsUntilTheUserDecides(t *testing.T) {
+	for name, pvc := range map[string]Volume{
+		"another class": {Class: "a"}, "a restore": {Class: "b", Superseded: true}, "an upgrade": {Class: "b", UpgradeFailed: true},
+	} {
+		v := cluster(3, 2)
+		pvc.UID, pvc.OnlyCopy = "old", "7-i-binlog.000001"
+		v.Storage.Class, v.Volumes["c-2"] = "b", pvc
+		step := settle(t, &v)
+		if step.Reason != ReasonStorageChangeRefused || v.State.Phase != Idle || !strings.Contains(step.Message, pvc.OnlyCopy) {
+			t.Errorf("%s: Next() = %+v in %+v, want a refusal that names the file", name, step, v.State)
+		}
+		pvc.Reclone = true
+		v.Volumes["c-2"] = pvc
+		if step := settle(t, &v); step.Action != ActionReplaceVolume {
+			t.Errorf("%s: Next() = %+v, want the requested replacement", name, step)
+		}
+	}
+}
+
+func TestDiscardedTransactionsDoNotHoldUpOtherReplacements(t *testing.T) {
+	v := cluster(3, 3)
+	v.Storage.Class, v.Volumes["c-2"] = "b", Volume{UID: "old", Class: "a", OnlyCopy: "7-i-binlog.000001"}
+	if settle(t, &v); v.State.Instance != "c-1" {
+		t.Errorf("the state is %+v, want c-1 taken out of service", v.State)
 	}
 }
 

@@ -67,6 +67,8 @@ type Volume struct {
 	Superseded bool
 	// UpgradeFailed is true if its data cannot be upgraded to the version that the primary already runs.
 	UpgradeFailed bool
+	// OnlyCopy is the instance's message about discarded transactions that only this volume holds, or "".
+	OnlyCopy string
 }
 
 func (v View) count() int  { return v.State.Count(v.Cluster.Spec.Replicas, v.Existing) }

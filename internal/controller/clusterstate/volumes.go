@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -49,6 +50,9 @@ func (s *State) failsUpgrade(name string) bool {
 	return own.GetUpgradeFailed() && own.GetMysqlVersion() == primary.GetMysqlVersion()
 }
 
+// maxRetainReason is the length limit of status.scaling.retain in the API's validation markers.
+const maxRetainReason = 256
+
 func scalingVolume(claim *corev1.PersistentVolumeClaim, reported Observation) scaling.Volume {
 	generation, _ := strconv.ParseInt(claim.Annotations[naming.AnnotationStorageGeneration], 10, 64) // 0 if it is unset
 	return scaling.Volume{
@@ -58,6 +62,7 @@ func scalingVolume(claim *corev1.PersistentVolumeClaim, reported Observation) sc
 		Reclone:     claim.Annotations[naming.AnnotationReclone] == "true",
 		Retained:    claim.Annotations[naming.AnnotationRetained] != "",
 		Unconfirmed: claim.Annotations[naming.AnnotationUnconfirmed] != "",
+		OnlyCopy:    kube.Truncate(reported.Snapshot.GetOnlyCopy(), maxRetainReason),
 	}
 }
 

@@ -3,7 +3,10 @@
 package mysqlcluster
 
 import (
+	"strings"
 	"testing"
+
+	"k8s.io/apimachinery/pkg/api/meta"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 )
@@ -51,6 +54,12 @@ func TestFormerPrimaryThatCannotUpgradeIsReplaced(t *testing.T) {
 	e.sim.unupgradable = marker.Incarnation
 	e.edit(setVersion("9.7.4"))
 	e.updateUntil(func(*mysqlv1.RolloutStatus) bool { return e.sim.data[marker.Incarnation] == "9.7.4" })
+	e.sim.onlyCopy = map[string]string{ha.Primary: "it has lost+found/7-i-binlog.000001"}
+	e.runUntil("waiting for the user", func(c *mysqlv1.MySQLCluster) bool {
+		upToDate := meta.FindStatusCondition(c.Status.Conditions, string(mysqlv1.ConditionUpToDate))
+		return strings.Contains(upToDate.Message, "7-i-binlog.000001; copy what you need and delete the files")
+	})
+	e.sim.onlyCopy = nil
 	e.mustReplaceOnly(ha.Primary)
 	e.mustRun("9.7.4", ha.Epoch+1)
 }

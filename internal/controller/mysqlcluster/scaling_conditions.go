@@ -37,8 +37,10 @@ func withScalingProgress(c kube.Condition, step scaling.Step) kube.Condition {
 	switch {
 	case c.Type == mysqlv1.ConditionUpToDate && givesWayToScaling(c):
 		return out
+	case c.Type == mysqlv1.ConditionUpToDate && !moves: // an update may be waiting for the refused replacement
+		c.Message += "; " + step.Message
 	case c.Type == mysqlv1.ConditionProgressing && moves &&
-		(c.Reason == mysqlv1.ReasonSteady || c.Reason == mysqlv1.Reason(planner.ReasonInstanceFenced)):
+		slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSteady, mysqlv1.Reason(planner.ReasonInstanceFenced)}, c.Reason):
 		out.Status = metav1.ConditionTrue
 		return out
 	}

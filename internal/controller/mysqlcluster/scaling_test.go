@@ -185,6 +185,17 @@ func TestScaleInRetainsPVCOfAnotherCluster(t *testing.T) {
 	}
 }
 
+func TestScaleInRetainsPVCWithDiscardedTransactions(t *testing.T) {
+	t.Parallel()
+	e := readyCluster(t, 3)
+	e.sim.onlyCopy = map[string]string{"c-2": "it has lost+found/7-" + strings.Repeat("i", 250)}
+	e.must(e.scaleTo(2))
+	e.runUntil("scaled in", matchesSpec)
+	if claim := e.dataPVCs()["c-2"]; claim == nil || claim.DeletionTimestamp != nil || len(e.recordedEvents("lost+found/7-i")) != 1 {
+		t.Errorf("the PVC is %+v, want it retained with an event that names the file", claim)
+	}
+}
+
 func TestScaleBelowMinInSyncIsRejected(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 3)

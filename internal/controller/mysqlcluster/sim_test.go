@@ -48,6 +48,8 @@ type simInstances struct {
 	lag map[string]time.Duration
 	// volumes is the file system usage that each instance reports.
 	volumes map[string]*wire.Volume
+	// onlyCopy is what each instance reports about its lost+found.
+	onlyCopy map[string]string
 }
 
 var _ Instances = (*simInstances)(nil)
@@ -110,7 +112,7 @@ func (s *simInstances) refuses(name string) bool {
 
 func (s *simInstances) snapshot(name string, r planner.Report) *wire.Snapshot {
 	out := modelwire.Snapshot(name, r)
-	out.MysqlVersion, out.Volume = s.versions[name], s.volumes[name]
+	out.MysqlVersion, out.Volume, out.OnlyCopy = s.versions[name], s.volumes[name], s.onlyCopy[name]
 	if lag := s.lag[name]; lag > 0 && out.GetServer() != nil {
 		out.Server.LagMilliseconds = lag.Milliseconds()
 	}

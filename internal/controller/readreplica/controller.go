@@ -160,6 +160,9 @@ func (r *Reconciler) converge(ctx context.Context, s *scope) error {
 	view := r.readReplicaView(s)
 	plan := readreplica.Next(view)
 	failed := r.labelReadReplicas(ctx, s, plan)
+	if err := r.markRetainedPVCs(ctx, s, view); err != nil {
+		return errors.Join(failed, err)
+	}
 	for i, d := range plan.Decisions {
 		if d.FlushesFirst() && r.actor(s).Flush(ctx, d.Name) {
 			plan.Decisions[i] = view.WhileFlushing(d)
@@ -203,6 +206,7 @@ func (r *Reconciler) storeReadReplicas(ctx context.Context, s *scope, statuses [
 			s.events = append(s.events, events.ReadReplicaRemoved(now.Name))
 		}
 	}
+	s.events = append(s.events, s.retentionEvents(before, statuses)...)
 	return nil
 }
 

@@ -550,6 +550,10 @@ func committedTail(w *world) {
 	w.wantCode(w.rewind(old, s.GetErrant()), "FailedPrecondition")
 	w.replace(old)
 	w.wantSaved(old, s.GetErrant())
+	saved := w.instances[old].setup.Paths.LostAndFound()
+	w.await(old, "it names the saved file", func(s *wire.Snapshot) bool { return strings.Contains(s.GetOnlyCopy(), saved) })
+	w.must(os.RemoveAll(saved))
+	w.await(old, "it notices the deletion", func(s *wire.Snapshot) bool { return s.GetOnlyCopy() == "" })
 	w.grow(old)
 	w.equal()
 }

@@ -44,6 +44,8 @@ type Reports struct {
 	Numbered string
 	// LongWrite is wire.Snapshot.LongWrite.
 	LongWrite *wire.LongWrite
+	// Saved names the files that a re-clone has saved, for wire.Snapshot.OnlyCopy.
+	Saved string
 }
 
 // NewHub returns a hub with a first snapshot.

@@ -110,6 +110,7 @@ func examples() map[string]proto.Message {
 		},
 		"recovering": &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_STARTING, Advancing: true},
 		"refused":    &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_EMPTY, CloneLacksMemory: true},
+		"only-copy":  &wire.Snapshot{Instance: "db-1", OnlyCopy: "it has the only copy of transactions"},
 		"numbered":   &wire.Snapshot{Instance: "db-0", Numbered: uuid0 + ":7"},
 		"room":       &wire.AskReply{Instance: "db-1", TemporaryRoomBytes: 1 << 30},
 		"behind":     &wire.AskReply{Instance: "db-1", CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 1000, ApplierStopped: true}},

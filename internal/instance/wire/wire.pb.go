@@ -1182,8 +1182,11 @@ type Snapshot struct {
 	WantsPing bool `protobuf:"varint,97,opt,name=wants_ping,json=wantsPing,proto3" json:"wants_ping,omitempty"`
 	// numbered is a GTID set with each server's last statement that gave AUTO_INCREMENT values to existing rows. A replay
 	// of such a statement may give them others. Releases before 0.6.0 do not send it.
-	Numbered      string     `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
-	LongWrite     *LongWrite `protobuf:"bytes,80,opt,name=long_write,json=longWrite,proto3" json:"long_write,omitempty"` // only on a primary; releases before 0.6.0 do not send it
+	Numbered  string     `protobuf:"bytes,70,opt,name=numbered,proto3" json:"numbered,omitempty"`
+	LongWrite *LongWrite `protobuf:"bytes,80,opt,name=long_write,json=longWrite,proto3" json:"long_write,omitempty"` // only on a primary; releases before 0.6.0 do not send it
+	// only_copy is a message that names the transactions that a re-clone discarded and that only this volume holds. It is
+	// empty if there are none. Releases before 0.6.0 do not send it.
+	OnlyCopy      string `protobuf:"bytes,85,opt,name=only_copy,json=onlyCopy,proto3" json:"only_copy,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1482,6 +1485,13 @@ func (x *Snapshot) GetLongWrite() *LongWrite {
 		return x.LongWrite
 	}
 	return nil
+}
+
+func (x *Snapshot) GetOnlyCopy() string {
+	if x != nil {
+		return x.OnlyCopy
+	}
+	return ""
 }
 
 // CatchUp estimates how long the instance needs to apply what it has received.
@@ -3118,7 +3128,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x8f\f\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xac\f\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -3161,7 +3171,8 @@ const file_wire_proto_rawDesc = "" +
 	"wants_ping\x18a \x01(\bR\twantsPing\x12\x1a\n" +
 	"\bnumbered\x18F \x01(\tR\bnumbered\x129\n" +
 	"\n" +
-	"long_write\x18P \x01(\v2\x1a.keelson.wire.v1.LongWriteR\tlongWriteB\t\n" +
+	"long_write\x18P \x01(\v2\x1a.keelson.wire.v1.LongWriteR\tlongWrite\x12\x1b\n" +
+	"\tonly_copy\x18U \x01(\tR\bonlyCopyB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\x80\x02\n" +
 	"\aCatchUp\x12\"\n" +

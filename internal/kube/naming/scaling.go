@@ -9,7 +9,8 @@ const OwnerScaling = "mysql-operator/scaling"
 const (
 	// AnnotationReclone, with the value "true", requests that the instance be re-cloned onto a new PVC.
 	AnnotationReclone = Group + "/reclone"
-	// AnnotationRetained is the reason why a scale-in has retained the PVC of a removed instance.
+	// AnnotationRetained is the reason why a scale-in has retained the PVC of a removed instance. The PVC of a read
+	// replica has it for as long as a removal would retain it.
 	AnnotationRetained = Group + "/retained"
 	// AnnotationStorageGeneration is the status.scaling.storage.generation for which the operator created the PVC.
 	AnnotationStorageGeneration = Group + "/storage-generation"

@@ -21,7 +21,7 @@ func ReadReplicaDiverged(instance, why string) Event {
 	return warning(ReasonReadReplicaDiverged, "Observe", "Read replica %s serves no reads: %s", instance, why)
 }
 
-// ReadReplicaRemoved is recorded when a read replica has drained, and its pod and PVC are about to be deleted.
+// ReadReplicaRemoved is recorded when a read replica has drained, and its pod is about to be deleted.
 func ReadReplicaRemoved(instance string) Event {
 	return normal(ReasonReadReplicaRemoved, "ScaleIn", "Removing read replica %s", instance)
 }
