@@ -2,7 +2,10 @@
 
 package planner
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // delay is why a switchover to a replica could not finish within its timeout. Closing the primary would then only block
 // clients.
@@ -34,6 +37,20 @@ func (v View) delayOf(primary Report, i Instance) delay {
 		return delayBacklog
 	}
 	return noDelay
+}
+
+// AwaitsBacklog reports whether only the replicas' backlog keeps the primary from being moved, so that it helps to slow
+// the writers. An ended statement counts, because a replica that falls ever further behind never reaches the latest.
+func AwaitsBacklog(v View) bool {
+	if !v.lacksSwitchoverTarget() {
+		return false
+	}
+	_, r, _ := v.primary()
+	replicas, _ := eligibleReplicas(v, r)
+	return slices.ContainsFunc(replicas, func(i Instance) bool {
+		d := v.delayOf(r, i)
+		return d == delayBacklog || d == delayEndedStatement
+	})
 }
 
 // awaitsStatement reports whether a statement on the primary would outlast any switchover. Commits that wait have rules

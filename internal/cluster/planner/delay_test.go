@@ -36,6 +36,33 @@ func TestUpdateAwaitsReplicaWellWithinTimeout(t *testing.T) {
 	}.check(t)
 }
 
+func TestWritersAreSlowedOnlyForABacklog(t *testing.T) {
+	replicas := func(change func(*Report)) func(*View) {
+		return func(v *View) {
+			for n := 1; n < len(v.Instances); n++ {
+				report(n, change)(v)
+			}
+		}
+	}
+	outdated := func(v *View) { v.Instances[0].Outdated, v.Instances[0].Leaving = true, true }
+	behind := replicas(func(r *Report) {
+		r.CatchUp, r.GTID.value.Received = Of(time.Minute), gtid.MustParse("3e11fa47-71ca-11e1-9e33-c80aa9429562:1-9")
+	})
+	if !AwaitsBacklog(sample(outdated, behind)) || AwaitsBacklog(sample(outdated)) {
+		t.Error("writers must be slowed exactly if the replicas are behind")
+	}
+	for name, cause := range map[string]func(*View){
+		"a cooldown":       withCooldown(abortSwitchover(sample(outdated), "")),
+		"a long statement": report(0, func(r *Report) { r.LongWrite.Running = time.Minute }),
+		"a cordoned node":  func(v *View) { v.Instances[1].Leaving = true },
+		"blocked appliers": replicas(func(r *Report) { r.Blocked = true }),
+	} {
+		if AwaitsBacklog(sample(outdated, behind, cause)) {
+			t.Errorf("writers are slowed although the switchover also waits for %s", name)
+		}
+	}
+}
+
 func TestReadersAreSparedWhileTheSwitchoverAwaitsAStatement(t *testing.T) {
 	blocked := func(v *View) {
 		v.Instances[0].Leaving = true

@@ -40,10 +40,12 @@ const (
 // The steps of the instance that is being updated.
 const (
 	WaitSwitchover Wait = "Switchover"
-	WaitPod        Wait = "Pod"
-	WaitApply      Wait = "Apply"
-	WaitInstance   Wait = "Instance"
-	WaitSoak       Wait = "Soak"
+	// WaitCatchUp is WaitSwitchover while the replicas' backlog is what it waits for. Commits are delayed meanwhile.
+	WaitCatchUp  Wait = "CatchUp"
+	WaitPod      Wait = "Pod"
+	WaitApply    Wait = "Apply"
+	WaitInstance Wait = "Instance"
+	WaitSoak     Wait = "Soak"
 )
 
 // Progress is the stored state of an update. The API type RolloutStatus documents the fields.
@@ -66,6 +68,11 @@ type Current struct {
 	Stalled           bool
 	Instance, PodUID  string
 	Deadline, SoakEnd time.Time
+}
+
+// AwaitsSwitchover reports whether the primary role must move from the current instance.
+func (c Current) AwaitsSwitchover() bool {
+	return c.WaitingFor == WaitSwitchover || c.WaitingFor == WaitCatchUp
 }
 
 // Goal returns the revision that the instances are being moved to.

@@ -23,11 +23,15 @@ func awaitSwitchover(v View, p Progress, i Instance) Progress {
 	if overdue {
 		p.Stalled, p.Deadline = true, v.after(switchoverRetry)
 	}
-	// Without a wait the message stays, because a status write during the switchover would prolong it.
+	// Without a wait nothing changes, because a status write during the switchover would prolong it.
 	switch wait := v.Update.SwitchoverWait; {
 	case wait != "":
-		p.Message = "waiting to move the primary role from " + i.Name + ": " + wait
+		p.WaitingFor, p.Message = WaitSwitchover, "waiting to move the primary role from "+i.Name+": "+wait
+		if v.Update.AwaitsBacklog {
+			p.WaitingFor = WaitCatchUp
+		}
 	case overdue:
+		p.WaitingFor = WaitSwitchover
 		p.Message = "the primary role could not be moved from " + i.Name + "; kubectl mysql why gives the cause"
 	}
 	return p

@@ -27,6 +27,8 @@ type Update struct {
 	Healthy bool
 	// SwitchoverWait is why the planner does not begin the update's switchover, or empty.
 	SwitchoverWait string
+	// AwaitsBacklog is true if slower writers would end that wait.
+	AwaitsBacklog bool
 	// Busy names another voluntary disruption that is in progress. No restart begins meanwhile.
 	Busy string
 	// MayRepair exempts a failing instance from Busy.
@@ -188,7 +190,7 @@ func advance(v View, p Progress) (Progress, Step) {
 		return p.failing(v.Update.Checks.Impossible), Step{}
 	case i.Name == "":
 		return choose(v, p), Step{}
-	case p.WaitingFor == WaitSwitchover:
+	case p.AwaitsSwitchover():
 		return awaitSwitchover(v, p, i), Step{}
 	case p.WaitingFor == WaitPod:
 		return replacePod(v, p, i)

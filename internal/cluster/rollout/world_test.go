@@ -110,7 +110,7 @@ func (w *world) plan() {
 	case len(others) == 0:
 	case !isHealthy(w.v.instance(w.v.Primary)):
 		w.v.Primary = others[0].Name
-	case p.WaitingFor == WaitSwitchover && p.Instance == w.v.Primary:
+	case p.AwaitsSwitchover() && p.Instance == w.v.Primary:
 		w.v.Primary, w.log = others[0].Name, append(w.log, "switchover")
 	}
 	w.v.Update.Healthy = len(w.v.matching(isHealthy)) == len(w.v.Instances)

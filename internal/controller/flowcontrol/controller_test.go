@@ -211,19 +211,19 @@ func TestPausedClusterKeepsItsBound(t *testing.T) {
 	f.wantBound(2000)
 }
 
-func TestUpdateBoundsCatchUpOnlyWhileItAwaitsTheSwitchover(t *testing.T) {
+func TestUpdateBoundsCatchUpOnlyWhileItAwaitsABacklog(t *testing.T) {
 	f := newFixture(t)
 	awaits := func(what string) {
 		f.must(f.api.Status().Patch(t.Context(), f.cluster, client.RawPatch(types.MergePatchType, []byte(`{"status": {"rollout": {"waitingFor": "`+what+`"}}}`))))
 	}
 	f.patch(`{"spec": {"failover": null}}`)
 	for _, end := range []func(){
-		func() { awaits("Pod") },
+		func() { awaits("Switchover") },
 		func() { f.patch(`{"spec": {"mysql": {"config": {"binlog_group_commit_sync_delay": "100"}}}}`) },
 		func() { f.patch(`{"metadata": {"annotations": {"mysql.keelson.dev/paused": "true"}}}`) },
 	} {
 		f.patch(`{"spec": {"mysql": null}}`)
-		awaits("Switchover")
+		awaits("CatchUp")
 		f.reconcile("", "")
 		f.wantBound(updateBound.Milliseconds())
 		end()

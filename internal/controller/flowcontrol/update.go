@@ -7,17 +7,16 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
-	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 )
 
-// updateBound applies while a rolling update waits for its switchover, which could never begin under writers that
+// updateBound applies while the switchover of a rolling update waits for a backlog, which never ends under writers that
 // outrun the replicas. It is just below the lowest maxCatchUpTime, so that a reported bound shows which one it is.
 const updateBound = 1900 * time.Millisecond
 
 // wantedBound returns the bound that the instances must enforce, or 0.
 func wantedBound(cluster *mysqlv1.MySQLCluster) time.Duration {
 	r := cluster.Status.Rollout
-	if r != nil && string(r.WaitingFor) == string(rollout.WaitSwitchover) && mayChange(cluster) && !validation.SetsCommitDelay(&cluster.Spec) {
+	if r != nil && r.WaitingFor == mysqlv1.WaitingForCatchUp && mayChange(cluster) && !validation.SetsCommitDelay(&cluster.Spec) {
 		return updateBound
 	}
 	return boundOf(cluster)

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
-	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 )
 
@@ -19,7 +18,7 @@ import (
 // the cooldown, after which an aborted switchover is repeated.
 func requestUpdateSwitchover(s *scope, view *planner.View) {
 	p := s.progress()
-	if p.WaitingFor != rollout.WaitSwitchover || p.Instance != view.HA.Primary || s.invalid != nil ||
+	if !p.AwaitsSwitchover() || p.Instance != view.HA.Primary || s.invalid != nil ||
 		p.Revision != revision.Of(s.cluster).Name {
 		return
 	}
@@ -38,11 +37,11 @@ func requestUpdateSwitchover(s *scope, view *planner.View) {
 	}
 }
 
-// updateSwitchoverWait returns what the switchover of a rolling update waits for, or "".
-func updateSwitchoverWait(s *scope) string {
-	if !s.found.planned || s.progress().WaitingFor != rollout.WaitSwitchover {
-		return ""
+// updateSwitchoverWait returns what the switchover of a rolling update waits for, or "", and whether that is a backlog.
+func updateSwitchoverWait(s *scope) (wait string, backlog bool) {
+	if !s.found.planned || !s.progress().AwaitsSwitchover() {
+		return "", false
 	}
-	_, wait := planner.SwitchoverTarget(s.view)
-	return wait
+	_, wait = planner.SwitchoverTarget(s.view)
+	return wait, planner.AwaitsBacklog(s.view)
 }

@@ -94,8 +94,13 @@ func TestUpdateSaysWhatItsSwitchoverWaitsFor(t *testing.T) {
 		primary.Rebuild(5 * time.Minute)
 		e.sim.world.Run(10 * time.Second)
 		e.edit(staticSetting)
-		for _, wait := range []string{"it is running a long statement", "the replicas have yet to apply a long statement"} {
-			e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return strings.Contains(r.Message, "from c-0: "+wait) })
+		for _, want := range []mysqlv1.RolloutStatus{
+			{WaitingFor: mysqlv1.WaitingForSwitchover, Message: "it is running a long statement"},
+			{WaitingFor: mysqlv1.WaitingForCatchUp, Message: "the replicas have yet to apply a long statement"},
+		} {
+			e.updateUntil(func(r *mysqlv1.RolloutStatus) bool {
+				return r.WaitingFor == want.WaitingFor && strings.Contains(r.Message, "from c-0: "+want.Message)
+			})
 			if ha := e.get().Status.HA; ha.Step != "" || ha.RestUntil != nil {
 				t.Errorf("a switchover was attempted: %+v", ha)
 			}

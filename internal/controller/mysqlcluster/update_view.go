@@ -32,12 +32,12 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	view, desired, p := rolloutView(s), revision.Of(s.cluster), s.progress()
 	view.Update = rollout.Update{
 		Now: s.now.Truncate(time.Second), Desired: desired.Name, Progress: p,
-		Strategy:       clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
-		TemplateError:  s.found.templateError,
-		Superseding:    supersedingRevision(s),
-		Healthy:        s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
-		SwitchoverWait: updateSwitchoverWait(s),
+		Strategy:      clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
+		TemplateError: s.found.templateError,
+		Superseding:   supersedingRevision(s),
+		Healthy:       s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
 	}
+	view.Update.SwitchoverWait, view.Update.AwaitsBacklog = updateSwitchoverWait(s)
 	if clusterstate.IsStatusCurrent(s.set) {
 		view.Update.Template = s.set.Spec.Template.Annotations[naming.AnnotationRevision]
 	}
