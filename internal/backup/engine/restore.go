@@ -10,6 +10,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
+	"github.com/keelson-dev/mysql-operator/internal/kube/finding"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/autonumber"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
@@ -32,6 +33,8 @@ type restoration struct {
 	// failedChecks are the comparisons of numbered rows that had failed before the replay. It is nil until then.
 	failedChecks map[autonumber.Check]bool
 	differences  []difference
+	// accepted is the finding about the restored point, once a table restore has passed it.
+	accepted finding.Finding
 	// usedSnapshot is true once the data of a work volume from a snapshot has been taken, and snapshotRejection is why
 	// the restore then had to look for another base.
 	usedSnapshot      bool

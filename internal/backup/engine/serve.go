@@ -36,7 +36,7 @@ func (w *restoration) result() (*task.RestoreResult, error) {
 	return &task.RestoreResult{
 		Timeline: w.plan.Timeline, SnapshotID: base.ID, GTIDSet: w.plan.Set.String(), DataBytes: size,
 		Database: base.Database, Owner: base.Owner, Warning: strings.Join(w.warnings, "; "), Timing: w.timing,
-		Finding: findingOf(w.Task, w.plan.Timeline, w.differences),
+		Finding: findingOf(w.Task, w.plan.Timeline, w.differences).After(w.accepted),
 	}, err
 }
 

@@ -43,6 +43,7 @@ func (w *restoration) copyTables(ctx context.Context, server *tempserver.Server)
 	if err := w.awaitAcceptance(ctx); err != nil {
 		return err
 	}
+	w.accepted = findingOf(w.Task, w.plan.Timeline, w.differences)
 	config := server.Login()
 	db, err := tables.Open(config)
 	if err != nil {

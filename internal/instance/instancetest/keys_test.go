@@ -141,8 +141,12 @@ func TestRestoreOfRenumberedRowsWaitsForTheUser(t *testing.T) {
 		s := report.Status()
 		return s.Stage == task.StageAwaitingAcceptance && s.Restore.Finding != found || ended()
 	})
+	first := found
 	if found = report.Status().Restore.Finding; ended() || !strings.HasPrefix(found.Message, "columns of `app`.`clock` may differ") {
 		t.Fatalf("the inexact copy did not wait: %+v, %+v", report.Status(), found)
+	}
+	if first.Blocks(map[string]string{naming.AnnotationAccept: found.ID}) || !found.Blocks(map[string]string{naming.AnnotationAccept: first.ID}) {
+		t.Errorf("%s must also accept %s for a retry, but not the reverse", found.ID, first.ID)
 	}
 	w.admin("db-0").expect("SHOW DATABASES LIKE 'copy'", "")
 	w.must(os.WriteFile(restore.Tables.AcceptFile, []byte(found.ID), 0o600))

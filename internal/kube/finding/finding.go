@@ -33,9 +33,19 @@ func New(kind, message string, facts ...string) Finding {
 	return Finding{ID: kind + "-" + naming.ShortHash(facts...), Message: message}
 }
 
+// After returns the finding as one that follows an accepted one, which may be none. Its ID then accepts both, so that a
+// retry does not ask again for the first after the annotation has been overwritten.
+func (f Finding) After(accepted Finding) Finding {
+	if f.ID != "" && accepted.ID != "" {
+		f.ID = accepted.ID + "." + f.ID
+	}
+	return f
+}
+
 // Blocks reports whether an operation must wait, given the annotations of its object.
 func (f Finding) Blocks(annotations map[string]string) bool {
-	return f.ID != "" && annotations[naming.AnnotationAccept] != f.ID
+	value := annotations[naming.AnnotationAccept]
+	return f.ID != "" && value != f.ID && !strings.HasPrefix(value, f.ID+".")
 }
 
 // Request returns the message with the command that accepts the finding on an object of a kind.
