@@ -199,7 +199,7 @@ const (
 	WaitingForPromotion RolloutWait = "Promotion"
 	// WaitingForSwitchover means that the primary role is being moved.
 	WaitingForSwitchover RolloutWait = "Switchover"
-	// WaitingForCatchUp means that the switchover waits for the replicas' backlog. The primary delays commits meanwhile.
+	// WaitingForCatchUp means that the switchover waits for the replicas' backlog. Commits are delayed meanwhile.
 	WaitingForCatchUp RolloutWait = "CatchUp"
 	// WaitingForPod means that the instance's pod is being recreated.
 	WaitingForPod RolloutWait = "Pod"
