@@ -90,7 +90,7 @@ spec:
         severity: warning
       annotations:
         summary: "{{ $labels.namespace }}/{{ $labels.schedule }} has no backups until its instances are restarted."
-        description: "Pods that release 0.2.0 created cannot serve backups. The condition BackedUp names them."
+        description: "An instance runs an unsupported release of the instance manager. The condition BackedUp names it."
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuprestartrequired
     - alert: MySQLRestoreDrillFailed
       expr: |-

@@ -1102,8 +1102,7 @@ spec:
                     description: |-
                       slowQueryTime enables the slow query log for statements that take longer than this, from 0s to 1h, for example
                       500ms. The statements are written to the container log with their literals, which may be sensitive. It sets
-                      slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart,
-                      except to pods that release 0.2.0 created.
+                      slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart.
                     type: string
                     x-kubernetes-validations:
                     - message: slowQueryTime must be between 0s and 1h, for example
@@ -1114,7 +1113,7 @@ spec:
                     description: |-
                       topQueries is how many of the costliest queries each instance exports as metrics, from 0 to 100. The default is 20.
                       The metrics contain the text of each query without its literals; with 0 they contain no SQL text. A change is
-                      applied without a restart, except to pods that release 0.2.0 created.
+                      applied without a restart.
                     format: int32
                     maximum: 100
                     minimum: 0
@@ -5537,9 +5536,7 @@ spec:
                   version, settings or pods. Do not edit it.
                 properties:
                   adoptedRevision:
-                    description: |-
-                      adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
-                      not restart them.
+                    description: adoptedRevision is not used.
                     maxLength: 64
                     type: string
                   deadline:

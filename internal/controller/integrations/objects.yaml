@@ -1227,8 +1227,8 @@ spec:
         severity: warning
     - alert: MySQLBackupRestartRequired
       annotations:
-        description: Pods that release 0.2.0 created cannot serve backups. The condition
-          BackedUp names them.
+        description: An instance runs an unsupported release of the instance manager.
+          The condition BackedUp names it.
         runbook_url: https://github.com/keelson-dev/mysql-operator/blob/main/docs/troubleshooting.md#mysqlbackuprestartrequired
         summary: '{{ $labels.namespace }}/{{ $labels.schedule }} has no backups until
           its instances are restarted.'

@@ -25,7 +25,7 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
-// Requester is the namespace of a MySQLUser or MySQLDatabase. An operator of release 0.3.0 sends none.
+// Requester is the namespace of a MySQLUser or MySQLDatabase.
 type Requester struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Namespace     string                 `protobuf:"bytes,1,opt,name=namespace,proto3" json:"namespace,omitempty"`
@@ -616,7 +616,7 @@ type UserReply struct {
 	PasswordPending bool                   `protobuf:"varint,4,opt,name=password_pending,json=passwordPending,proto3" json:"password_pending,omitempty"` // the password was not set, because the grace period has not ended
 	HasOldPassword  bool                   `protobuf:"varint,5,opt,name=has_old_password,json=hasOldPassword,proto3" json:"has_old_password,omitempty"`
 	GtidExecuted    string                 `protobuf:"bytes,6,opt,name=gtid_executed,json=gtidExecuted,proto3" json:"gtid_executed,omitempty"` // contains all of these changes
-	// missing_databases are named by grants but do not exist. Release 0.3.0 does not report them.
+	// missing_databases are named by grants but do not exist.
 	MissingDatabases   []string `protobuf:"bytes,7,rep,name=missing_databases,json=missingDatabases,proto3" json:"missing_databases,omitempty"`
 	Withheld           []string `protobuf:"bytes,8,rep,name=withheld,proto3" json:"withheld,omitempty"`                                                // the grants that the tenant may not have, for users
 	ReplicationRevoked bool     `protobuf:"varint,9,opt,name=replication_revoked,json=replicationRevoked,proto3" json:"replication_revoked,omitempty"` // a client of the account has acknowledged commits at this revision

@@ -38,7 +38,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Accounts is served by the manager of each instance, from release 0.3.0. Only the open primary accepts requests, one
+// Accounts is served by the manager of each instance. Only the open primary accepts requests, one
 // at a time. Each request is idempotent, and runs no statement if nothing differs. Caller: operator.
 //
 // Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, Aborted if
@@ -165,7 +165,7 @@ func (c *accountsClient) CheckExpiry(ctx context.Context, in *UserRequest, opts 
 // All implementations must embed UnimplementedAccountsServer
 // for forward compatibility.
 //
-// Accounts is served by the manager of each instance, from release 0.3.0. Only the open primary accepts requests, one
+// Accounts is served by the manager of each instance. Only the open primary accepts requests, one
 // at a time. Each request is idempotent, and runs no statement if nothing differs. Caller: operator.
 //
 // Errors: InvalidArgument if the request is not allowed, FailedPrecondition if it cannot be run now, Aborted if

@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// BinlogHold is served by the manager of each instance, from release 0.3.0.
+// BinlogHold is served by the manager of each instance.
 type BinlogHoldClient interface {
 	// Hold sets which binlogs the instance must keep beyond their expiry. It is level-triggered and idempotent, and
 	// returns once the request is stored. Caller: operator.
@@ -59,7 +59,7 @@ func (c *binlogHoldClient) Hold(ctx context.Context, in *HoldRequest, opts ...gr
 // All implementations must embed UnimplementedBinlogHoldServer
 // for forward compatibility.
 //
-// BinlogHold is served by the manager of each instance, from release 0.3.0.
+// BinlogHold is served by the manager of each instance.
 type BinlogHoldServer interface {
 	// Hold sets which binlogs the instance must keep beyond their expiry. It is level-triggered and idempotent, and
 	// returns once the request is stored. Caller: operator.

@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// InitialSQL is served by the manager of each instance, from release 0.4.0. Only the open primary accepts requests;
+// InitialSQL is served by the manager of each instance. Only the open primary accepts requests;
 // any other instance answers FailedPrecondition. Caller: operator.
 type InitialSQLClient interface {
 	// Apply returns the state of an object's initial SQL. If a run is due and the request has files, it starts the run in
@@ -60,7 +60,7 @@ func (c *initialSQLClient) Apply(ctx context.Context, in *InitialSQLRequest, opt
 // All implementations must embed UnimplementedInitialSQLServer
 // for forward compatibility.
 //
-// InitialSQL is served by the manager of each instance, from release 0.4.0. Only the open primary accepts requests;
+// InitialSQL is served by the manager of each instance. Only the open primary accepts requests;
 // any other instance answers FailedPrecondition. Caller: operator.
 type InitialSQLServer interface {
 	// Apply returns the state of an object's initial SQL. If a run is due and the request has files, it starts the run in

@@ -30,7 +30,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Routing is served by the manager of each instance, from release 0.3.0.
+// Routing is served by the manager of each instance.
 type RoutingClient interface {
 	// SetReads tells the instance whether the -ro Service selects its pod, for its answers to the router. It is
 	// idempotent, and the value lasts as long as the pod. Caller: operator.
@@ -59,7 +59,7 @@ func (c *routingClient) SetReads(ctx context.Context, in *SetReadsRequest, opts 
 // All implementations must embed UnimplementedRoutingServer
 // for forward compatibility.
 //
-// Routing is served by the manager of each instance, from release 0.3.0.
+// Routing is served by the manager of each instance.
 type RoutingServer interface {
 	// SetReads tells the instance whether the -ro Service selects its pod, for its answers to the router. It is
 	// idempotent, and the value lasts as long as the pod. Caller: operator.

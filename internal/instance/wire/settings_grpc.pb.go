@@ -31,7 +31,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Settings is served by the manager of each instance, from release 0.3.0.
+// Settings is served by the manager of each instance.
 type SettingsClient interface {
 	// Apply changes the settings of the running mysqld. It returns at once, and the caller repeats it until the state is
 	// final. If the caller stops before that, the instance returns to its previous settings. Caller: operator.
@@ -73,7 +73,7 @@ func (c *settingsClient) Flush(ctx context.Context, in *FlushRequest, opts ...gr
 // All implementations must embed UnimplementedSettingsServer
 // for forward compatibility.
 //
-// Settings is served by the manager of each instance, from release 0.3.0.
+// Settings is served by the manager of each instance.
 type SettingsServer interface {
 	// Apply changes the settings of the running mysqld. It returns at once, and the caller repeats it until the state is
 	// final. If the caller stops before that, the instance returns to its previous settings. Caller: operator.

@@ -31,7 +31,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Signals is served by the manager of each instance, from release 0.3.0. It is separate from the snapshots, so that it
+// Signals is served by the manager of each instance. It is separate from the snapshots, so that it
 // cannot delay a failover. Both methods answer from memory. Caller: operator.
 type SignalsClient interface {
 	// Read passes the autopilot's settings to the instance, and returns what the instance has measured and found.
@@ -72,7 +72,7 @@ func (c *signalsClient) AcknowledgeKills(ctx context.Context, in *AcknowledgeKil
 // All implementations must embed UnimplementedSignalsServer
 // for forward compatibility.
 //
-// Signals is served by the manager of each instance, from release 0.3.0. It is separate from the snapshots, so that it
+// Signals is served by the manager of each instance. It is separate from the snapshots, so that it
 // cannot delay a failover. Both methods answer from memory. Caller: operator.
 type SignalsServer interface {
 	// Read passes the autopilot's settings to the instance, and returns what the instance has measured and found.

@@ -34,7 +34,7 @@ const (
 //
 // For semantics around ctx use and closing/ending streaming RPCs, please refer to https://pkg.go.dev/google.golang.org/grpc/?tab=doc#ClientConn.NewStream.
 //
-// Upgrade is served by the manager of each instance, from release 0.3.0.
+// Upgrade is served by the manager of each instance.
 type UpgradeClient interface {
 	// Preflight reports what in the running server would block an upgrade. Caller: operator.
 	Preflight(ctx context.Context, in *PreflightRequest, opts ...grpc.CallOption) (*PreflightReply, error)
@@ -112,7 +112,7 @@ func (c *upgradeClient) OpenTables(ctx context.Context, in *OpenRequest, opts ..
 // All implementations must embed UnimplementedUpgradeServer
 // for forward compatibility.
 //
-// Upgrade is served by the manager of each instance, from release 0.3.0.
+// Upgrade is served by the manager of each instance.
 type UpgradeServer interface {
 	// Preflight reports what in the running server would block an upgrade. Caller: operator.
 	Preflight(context.Context, *PreflightRequest) (*PreflightReply, error)

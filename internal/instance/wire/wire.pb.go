@@ -912,8 +912,7 @@ type RoleOrder struct {
 	// drain closes a primary gracefully: it accepts no new commits, lets waiting ones finish, and then reports closed.
 	// Without drain, mysqld is killed if a commit is waiting.
 	Drain bool `protobuf:"varint,15,opt,name=drain,proto3" json:"drain,omitempty"`
-	// feed is the host:port that a following primary applies transactions from. It opens such a primary in place of open,
-	// so that a manager of release 0.3.0 stays closed.
+	// feed is the host:port that a following primary applies transactions from. It opens such a primary in place of open.
 	Feed          string `protobuf:"bytes,16,opt,name=feed,proto3" json:"feed,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
@@ -1156,12 +1155,12 @@ type Snapshot struct {
 	// out_of_memory_at is when the kernel last OOM-killed mysqld, in Unix seconds; 0 if not since the manager started. If
 	// the whole container is killed, the pod's status reports it instead.
 	OutOfMemoryAt     int64              `protobuf:"varint,26,opt,name=out_of_memory_at,json=outOfMemoryAt,proto3" json:"out_of_memory_at,omitempty"`
-	MysqldExits       int64              `protobuf:"varint,29,opt,name=mysqld_exits,json=mysqldExits,proto3" json:"mysqld_exits,omitempty"`                  // how often mysqld has exited since the manager started; releases before 0.3.0 report 0
-	Volume            *Volume            `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                                                // absent until first measured
-	BackupLease       bool               `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"`                  // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
-	Drift             *Drift             `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                                  // the latest; absent if there was none since the manager started
-	ServerCertificate *ServerCertificate `protobuf:"bytes,40,opt,name=server_certificate,json=serverCertificate,proto3" json:"server_certificate,omitempty"` // releases before 0.3.0 do not send it
-	CatchUp           *CatchUp           `protobuf:"bytes,41,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"`                               // absent while mysqld is not responding; releases before 0.5.0 do not send it
+	MysqldExits       int64              `protobuf:"varint,29,opt,name=mysqld_exits,json=mysqldExits,proto3" json:"mysqld_exits,omitempty"` // how often mysqld has exited since the manager started
+	Volume            *Volume            `protobuf:"bytes,27,opt,name=volume,proto3" json:"volume,omitempty"`                               // absent until first measured
+	BackupLease       bool               `protobuf:"varint,28,opt,name=backup_lease,json=backupLease,proto3" json:"backup_lease,omitempty"` // with lending: the recipient is a backup, which an instance that needs a clone pre-empts
+	Drift             *Drift             `protobuf:"bytes,32,opt,name=drift,proto3" json:"drift,omitempty"`                                 // the latest; absent if there was none since the manager started
+	ServerCertificate *ServerCertificate `protobuf:"bytes,40,opt,name=server_certificate,json=serverCertificate,proto3" json:"server_certificate,omitempty"`
+	CatchUp           *CatchUp           `protobuf:"bytes,41,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"` // absent while mysqld is not responding; releases before 0.5.0 do not send it
 	// max_catch_up_milliseconds is the bound that FlowControl.SetBound has stored, or 0 for none. Releases before 0.5.0 do
 	// not send it.
 	MaxCatchUpMilliseconds *int64 `protobuf:"varint,42,opt,name=max_catch_up_milliseconds,json=maxCatchUpMilliseconds,proto3,oneof" json:"max_catch_up_milliseconds,omitempty"`
@@ -2725,13 +2724,12 @@ type AskReply struct {
 	SourceUuid string `protobuf:"bytes,4,opt,name=source_uuid,json=sourceUuid,proto3" json:"source_uuid,omitempty"`
 	// locked lists the replication accounts that are locked.
 	Locked        []string `protobuf:"bytes,5,rep,name=locked,proto3" json:"locked,omitempty"`
-	StopRequested bool     `protobuf:"varint,6,opt,name=stop_requested,json=stopRequested,proto3" json:"stop_requested,omitempty"` // SIGTERM was received; releases before 0.3.0 do not send it
+	StopRequested bool     `protobuf:"varint,6,opt,name=stop_requested,json=stopRequested,proto3" json:"stop_requested,omitempty"` // SIGTERM was received
 	// server_fingerprint is ServerCertificate.fingerprint, and server_anchors holds the PEM CAs that verify that
 	// certificate. Only backup pods get them.
 	ServerFingerprint string `protobuf:"bytes,7,opt,name=server_fingerprint,json=serverFingerprint,proto3" json:"server_fingerprint,omitempty"`
 	ServerAnchors     []byte `protobuf:"bytes,8,opt,name=server_anchors,json=serverAnchors,proto3" json:"server_anchors,omitempty"`
 	// writing_relay_log is true while the receiver writes, syncs or rotates the relay log. It acknowledges only afterwards.
-	// Releases before 0.4.0 do not send it.
 	WritingRelayLog bool     `protobuf:"varint,9,opt,name=writing_relay_log,json=writingRelayLog,proto3" json:"writing_relay_log,omitempty"`
 	CatchUp         *CatchUp `protobuf:"bytes,10,opt,name=catch_up,json=catchUp,proto3" json:"catch_up,omitempty"` // as in Snapshot
 	// temporary_room_bytes is the space that mysqld's temporary files may take; 0 if unknown, as before release 0.5.0.
@@ -2912,7 +2910,7 @@ func (x *LendCloneRequest) GetMemoryLimitBytes() int64 {
 type LendCloneReply struct {
 	state protoimpl.MessageState `protogen:"open.v1"`
 	Ready bool                   `protobuf:"varint,1,opt,name=ready,proto3" json:"ready,omitempty"` // the donor is prepared, and the clone can start
-	// settings are donor variables that must match on the recipient. Releases before 0.2.0 do not send them.
+	// settings are donor variables that must match on the recipient.
 	Settings      map[string]string `protobuf:"bytes,2,rep,name=settings,proto3" json:"settings,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

@@ -28,7 +28,7 @@ type AutopilotSpecApplyConfiguration struct {
 	// tuning permits changing innodb_redo_log_capacity, unless spec.mysql sets it.
 	Tuning *apiv1.AutopilotTuning `json:"tuning,omitempty"`
 	// placement permits a switchover away from a primary whose disk is slow.
-	Placement *apiv1.AutopilotPlacement `json:"placement,omitempty"`
+	Placement *AutopilotPlacementApplyConfiguration `json:"placement,omitempty"`
 	// guard permits canceling long queries and closing idle transactions that block others.
 	Guard *AutopilotGuardApplyConfiguration `json:"guard,omitempty"`
 	// indexes permits Jobs that restore the latest backup and measure indexes on that copy.
@@ -84,8 +84,8 @@ func (b *AutopilotSpecApplyConfiguration) WithTuning(value apiv1.AutopilotTuning
 // WithPlacement sets the Placement field in the declarative configuration to the given value
 // and returns the receiver, so that objects can be built by chaining "With" function invocations.
 // If called multiple times, the Placement field is set to the value of the last call.
-func (b *AutopilotSpecApplyConfiguration) WithPlacement(value apiv1.AutopilotPlacement) *AutopilotSpecApplyConfiguration {
-	b.Placement = &value
+func (b *AutopilotSpecApplyConfiguration) WithPlacement(value *AutopilotPlacementApplyConfiguration) *AutopilotSpecApplyConfiguration {
+	b.Placement = value
 	return b
 }
 

@@ -21,12 +21,11 @@ type MonitoringSpecApplyConfiguration struct {
 	DisabledAlerts []string `json:"disabledAlerts,omitempty"`
 	// topQueries is how many of the costliest queries each instance exports as metrics, from 0 to 100. The default is 20.
 	// The metrics contain the text of each query without its literals; with 0 they contain no SQL text. A change is
-	// applied without a restart, except to pods that release 0.2.0 created.
+	// applied without a restart.
 	TopQueries *int32 `json:"topQueries,omitempty"`
 	// slowQueryTime enables the slow query log for statements that take longer than this, from 0s to 1h, for example
 	// 500ms. The statements are written to the container log with their literals, which may be sensitive. It sets
-	// slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart,
-	// except to pods that release 0.2.0 created.
+	// slow_query_log and long_query_time, so spec.mysql may not set them too. A change is applied without a restart.
 	SlowQueryTime *metav1.Duration `json:"slowQueryTime,omitempty"`
 }
 

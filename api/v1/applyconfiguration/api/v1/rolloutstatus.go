@@ -25,8 +25,7 @@ type RolloutStatusApplyConfiguration struct {
 	Failure *string `json:"failure,omitempty"`
 	// warning is what the checks of revision found that does not hold the update, but may break applications.
 	Warning *string `json:"warning,omitempty"`
-	// adoptedRevision is the revision that pods of release 0.2.0 are assumed to run, so that an operator upgrade does
-	// not restart them.
+	// adoptedRevision is not used.
 	AdoptedRevision *string `json:"adoptedRevision,omitempty"`
 	// phase is Pending, PreflightFailed, Canary, Soaking, Updating, Complete, RollingBack or RolledBack.
 	Phase *apiv1.RolloutPhase `json:"phase,omitempty"`
