@@ -53,7 +53,7 @@ spec:
         mysql.keelson.dev/revision: 98db65895b
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4","config":{"a_first":"1","max_connections":"500"}}'
-        mysql.keelson.dev/template-hash: 07f89b9bc3c2e868
+        mysql.keelson.dev/template-hash: f5982117004fa9e0
         note: mine
       labels:
         app.kubernetes.io/component: database
@@ -99,6 +99,8 @@ spec:
               fieldPath: metadata.uid
         - name: KEELSON_CLUSTER
           value: db
+        - name: KEELSON_OWNER_UID
+          value: 11111111-2222-3333-4444-555555555555
         - name: KEELSON_MEMORY_LIMIT
           valueFrom:
             resourceFieldRef:

@@ -53,7 +53,7 @@ spec:
         mysql.keelson.dev/revision: c9a6d85e88
         mysql.keelson.dev/serves-backups: "true"
         mysql.keelson.dev/settings: '{"version":"9.7.4"}'
-        mysql.keelson.dev/template-hash: cc1f26708baec3b3
+        mysql.keelson.dev/template-hash: 4b1e556ef690dac7
       labels:
         app.kubernetes.io/component: database
         app.kubernetes.io/managed-by: keelson-mysql-operator
@@ -92,6 +92,8 @@ spec:
               fieldPath: metadata.uid
         - name: KEELSON_CLUSTER
           value: db
+        - name: KEELSON_OWNER_UID
+          value: 11111111-2222-3333-4444-555555555555
         - name: KEELSON_MEMORY_LIMIT
           value: "0"
         - name: LANG
