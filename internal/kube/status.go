@@ -43,8 +43,8 @@ func StoreStatus[T client.Object](ctx context.Context, c client.StatusClient, ow
 	return nil
 }
 
-// OwnConditions returns a copy of the conditions with the types that a controller reports. If it wrote another, it would
-// become an owner of it, and that condition could no longer be removed.
+// OwnConditions returns a copy of the conditions with the types that a controller reports. If it wrote another, it
+// would become an owner of it, and that condition could no longer be removed.
 func OwnConditions(all []metav1.Condition, own ...mysqlv1.ConditionType) []metav1.Condition {
 	return slices.DeleteFunc(slices.Clone(all), func(c metav1.Condition) bool {
 		return !slices.Contains(own, mysqlv1.ConditionType(c.Type))
