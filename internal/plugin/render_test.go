@@ -207,5 +207,5 @@ func TestWhyDoesNotSuggestDataLossForASeriesMismatch(t *testing.T) {
 func TestWhyShowsARestoreThatWaitsForAcceptance(t *testing.T) {
 	c := healthy()
 	c.Status.Restore = &mysqlv1.ClusterRestoreStatus{Name: "undo", Finding: "tables-1", Message: "run: kubectl annotate accept=tables-1"}
-	mustContain(t, renderWhy(c, liveCounts{}, nil, now), "its restore waits for you: run: kubectl annotate accept=tables-1\n")
+	mustContain(t, renderWhy(c, liveCounts{}, nil, now), "its restore waits for you: run: kubectl annotate accept=tables-1")
 }

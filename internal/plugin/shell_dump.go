@@ -136,7 +136,7 @@ func (e *errorTail) remedy(t shellTarget) string {
 	}
 	// A refused login and a refused GRANT have the same error. Only a statement has a line number or follows a prompt.
 	if loggedIn := match[2] != "" || strings.Contains(*text, promptEnd); match[1] == accessDenied && !loggedIn {
-		return "the login was denied; run `kubectl mysql why` to check " + t.pod.Name + "'s state"
+		return "the login was denied. If the shell's accounts were dropped, run `kubectl mysql restart` for " + t.pod.Name
 	}
 	return remedyFor(match[1], t)
 }
