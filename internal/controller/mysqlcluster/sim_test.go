@@ -32,6 +32,8 @@ type simInstances struct {
 	changes   chan client.Change
 	// versions are those of the mysqld in each pod's image.
 	versions map[string]string
+	// manager is the release that all instance managers report.
+	manager string
 	// data holds the version of the data of each incarnation. If it is nil, all data is of dataSeries97.
 	data map[string]string
 	// unupgradable is an incarnation on whose data MySQL 9.7 does not start.
@@ -112,6 +114,7 @@ func (s *simInstances) refuses(name string) bool {
 
 func (s *simInstances) snapshot(name string, r planner.Report) *wire.Snapshot {
 	out := modelwire.Snapshot(name, r)
+	out.ManagerVersion = s.manager
 	out.MysqlVersion, out.Volume, out.OnlyCopy = s.versions[name], s.volumes[name], s.onlyCopy[name]
 	if lag := s.lag[name]; lag > 0 && out.GetServer() != nil {
 		out.Server.LagMilliseconds = lag.Milliseconds()

@@ -172,8 +172,8 @@ func TestClusterWithAnUnsupportedManagerOnlyRestartsOnRequest(t *testing.T) {
 	t.Parallel()
 	e := readyCluster(t, 3)
 	c := e.get()
-	c.Status.Instances[1].ManagerVersion = "0.4.0"
-	e.must(e.api.Status().Update(t.Context(), c))
+	e.sim.manager = "0.4.0"
+	e.mustSettle()
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = true })
 	before := e.podUIDs()
 	e.restart(0)
@@ -184,7 +184,7 @@ func TestClusterWithAnUnsupportedManagerOnlyRestartsOnRequest(t *testing.T) {
 	}
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.Hibernate = false })
 	e.mustSettle()
-	const want = "c-1 runs the instance manager of the unsupported release 0.4.0"
+	const want = "c-0 runs the instance manager of the unsupported release 0.4.0"
 	if got := e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending); !strings.Contains(got.Message, want) {
 		t.Errorf("the message is %q, want %q", got.Message, want)
 	}
@@ -192,6 +192,7 @@ func TestClusterWithAnUnsupportedManagerOnlyRestartsOnRequest(t *testing.T) {
 	e.requestRestart(mysqlv1.RestartRequest{ID: "r", Object: string(c.UID), All: true, Time: metav1.NewTime(e.clock.Now())})
 	e.must(e.reconcile())
 	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
+	e.sim.manager = "dev"
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionUpToDate, metav1.ConditionTrue, mysqlv1.ReasonAllUpToDate)
 
