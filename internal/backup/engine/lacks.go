@@ -23,7 +23,7 @@ var (
 )
 
 const (
-	moreColumns = " more in the log of the Job"
+	moreColumns  = " more in the log of the Job"
 	unlistedXIDs = "the backup lacks any prepared XA transactions"
 )
 

@@ -16,7 +16,6 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -207,7 +206,7 @@ func TestClusterThatRelease020StoredIsBackedUpAfterARestart(t *testing.T) {
 	e.wantCluster(mysqlv1.ConditionBackedUp, mysqlv1.ReasonRestartRequired, "shop-1")
 	e.wantBackup("manual", mysqlv1.OperationPending, mysqlv1.ReasonWaitingForCluster, "shop-1 runs the instance manager")
 
-	runs(version.Releases()[0].Version)
+	runs("dev")
 	e.reconcile(e.backups, "manual")
 	if got := e.succeed().Backup.WindowDays; got != 3 {
 		t.Errorf("WindowDays = %d", got)

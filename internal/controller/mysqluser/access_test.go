@@ -145,8 +145,8 @@ func (w replicated) testDeletionWithoutPrimary(t *testing.T, g *gomega.WithT) {
 	must(t, w.as(t, "sleeper", password, "ALTER USER USER() IDENTIFIED BY 'its own'"))
 
 	// The primary opens before the cluster has woken.
-	waking := func(status string) {
-		must(t, w.Status().Patch(t.Context(), w.cluster(), client.RawPatch(types.MergePatchType, []byte(`{"status":`+status+`}`))))
+	waking := func(fields string) {
+		must(t, w.Status().Patch(t.Context(), w.cluster(), client.RawPatch(types.MergePatchType, []byte(`{"status":`+fields+`}`))))
 	}
 	waking(`{"ha":{"opened":true},"scaling":{"step":"Waking"}}`)
 	w.awaitDropped(t, "sleeper")

@@ -174,7 +174,7 @@ func (r *Reconciler[T]) tryDrop(ctx context.Context, s *scope[T]) attempt {
 		cause := unavailable(s.Cluster.Name, s.cluster)
 		return attempt{outcome: events.NotDropped(s.Name, cause), failure: &NotReadyError{mysqlv1.ReasonWaitingForCluster, cause}}
 	}
-	primary, err := r.primary(ctx, s)
+	primary, err := r.primary(s)
 	if err == nil {
 		err = r.Kind.Drop(ctx, s.object, primary)
 	}

@@ -178,14 +178,14 @@ func (r *Reconciler[T]) apply(ctx context.Context, s *scope[T]) ([]string, error
 	if err := r.Kind.Validate(s.object, s.cluster); err != nil {
 		return nil, &NotReadyError{mysqlv1.ReasonInvalidSpec, err.Error()}
 	}
-	primary, err := r.primary(ctx, s)
+	primary, err := r.primary(s)
 	if err != nil {
 		return nil, err
 	}
 	return r.Kind.Apply(ctx, s.object, primary, claim)
 }
 
-func (r *Reconciler[T]) primary(ctx context.Context, s *scope[T]) (Primary, error) {
+func (r *Reconciler[T]) primary(s *scope[T]) (Primary, error) {
 	primary, err := r.PrimaryOf(s.Cluster.Name, s.cluster)
 	primary.Requester = s.requester
 	return primary, err
