@@ -284,6 +284,7 @@ func mayDonate(v View, i Instance) bool {
 func (c *convergence) orderReplica(i Instance, r Report, m Marker) {
 	if i.errant() && c.v.keeps(i) {
 		c.refuse(i, i.whyErrant())
+		c.noteRequiredErrant(i)
 		return
 	}
 	if c.v.isDiscarded(i) && rewindable(i) {
@@ -328,6 +329,14 @@ func (c *convergence) noteRequiredCopy(i Instance, r Report) {
 	if m := i.member(); c.v.HA.lists(m) && !mayRemove(c.v, m) && r.keepsRunning() {
 		c.notef(ReasonRepairingReplica, "minInSync requires the copy on %s, so it is not re-cloned: increase spec.replicas by one, "+
 			"or lower minInSync until the clone is complete", i.Name)
+	}
+}
+
+// noteRequiredErrant tells the user how to open a primary that needs a replica whose errant transactions are kept.
+func (c *convergence) noteRequiredErrant(i Instance) {
+	if !c.v.HA.Opened && c.v.Spec.requiredCopies() >= len(c.v.Instances) {
+		c.notef(ReasonReplicaRefused, "minInSync requires %s, whose errant transactions are kept: increase spec.replicas by one, "+
+			"or lower minInSync until you have re-cloned it", i.Name)
 	}
 }
 

@@ -101,16 +101,21 @@ func (w *World) expectQuiescence() {
 
 // refusalJustified reports whether the planner is right to refuse, because one of these holds:
 //   - No member of the last in-sync set is intact.
-//   - Every instance is required and one cannot replicate, so its copy may not be replaced.
+//   - Every instance is required and one cannot replicate or has kept errant transactions, so its copy may not be
+//     replaced.
 //   - The status was lost, and with it the knowledge that a destroyed or reset volume was not needed (ADR 0008).
 func (w *World) refusalJustified() bool {
-	var broken, doubtful bool
-	for _, i := range w.Instances {
-		broken = broken || i.disk.applierError != "" || i.server != nil && i.server.needsClone
-		doubtful = doubtful || !i.intact()
-	}
+	broken := slices.ContainsFunc(w.Instances, func(i *Instance) bool {
+		return i.disk.applierError != "" || i.server != nil && i.server.needsClone
+	})
 	needed := !w.Spec.Preferred && w.Spec.MinInSync >= min(len(w.Instances), w.setReplicas())
-	return needed && broken || !w.ledger.authoritative && (w.destroyed || doubtful || w.hasPVCWithoutPod()) ||
+	kept := w.find(w.HA.Primary) != nil && slices.ContainsFunc(w.Instances, (*Instance).keptErrant)
+	return needed && (broken || kept) || w.lacksKnownCopy()
+}
+
+func (w *World) lacksKnownCopy() bool {
+	doubtful := slices.ContainsFunc(w.Instances, func(i *Instance) bool { return !i.intact() })
+	return !w.ledger.authoritative && (w.destroyed || doubtful || w.hasPVCWithoutPod()) ||
 		!slices.ContainsFunc(w.Instances, (*Instance).intactMember)
 }
 

@@ -131,7 +131,9 @@ func TestRareScenarios(t *testing.T) {
 }
 
 func TestRareSiteScenarios(t *testing.T) {
-	for name, seed := range map[string]uint64{"aborted drain": 19065, "hidden primary": 24086, "restored status": 63843} {
+	for name, seed := range map[string]uint64{
+		"aborted drain": 19065, "hidden primary": 24086, "restored status": 63843, "required errant replica": 78790,
+	} {
 		if r := plannertest.Play(plannertest.Draw(seed).Site(), plannertest.Options{}); r.Err != nil {
 			t.Errorf("%s: %v", name, r.Err)
 		}
