@@ -10,6 +10,7 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -112,12 +113,16 @@ func (r Restore) awaitPrimary(ctx context.Context) (*Primary, error) {
 }
 
 func (p *Primary) checkWritable(ctx context.Context) error {
-	const timeout = 10 * time.Second
+	const accessDenied, timeout = 1045, 10 * time.Second
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	var readOnly bool
 	err := p.DB.QueryRowContext(ctx, "SELECT @@read_only OR @@transaction_read_only").Scan(&readOnly)
-	if err == nil && readOnly {
+	switch {
+	case tables.IsError(err, accessDenied):
+		return refuse("the primary refuses the account %s; if it was dropped or changed, restart the instances "+
+			"(kubectl mysql restart), and try again: %w", naming.AccountLoader, err)
+	case err == nil && readOnly:
 		return errors.New("the primary is read-only")
 	}
 	return err
