@@ -48,13 +48,6 @@ func TestAccessEnds(t *testing.T) {
 			return // the later ones share its state
 		}
 	}
-	// The controllers of the next test would apply what is left to their own mysqld.
-	var left mysqlv1.MySQLUserList
-	must(t, w.List(t.Context(), &left, client.InNamespace(w.namespace)))
-	for i := range left.Items {
-		w.remove(t, &left.Items[i])
-	}
-	w.remove(t, w.cluster())
 }
 
 // applied creates a user, and returns it with its password.

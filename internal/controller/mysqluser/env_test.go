@@ -56,14 +56,11 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
 
-var server kubeapi.Server
-
-func TestMain(m *testing.M) { server.Main(m) }
-
 // world runs both controllers with a real API server, and the Accounts service with a real mysqld. The test plays the
 // cluster controller.
 type world struct {
 	client.Client
+	server    *kubeapi.Server
 	namespace string
 	mysqld    *mysqld.Server
 	clock     *clocktesting.FakePassiveClock
@@ -86,7 +83,11 @@ type world struct {
 
 func newWorld(t *testing.T) *world {
 	t.Helper()
-	w := &world{Client: server.Client(t), namespace: server.Namespace(t), clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0))}
+	server := kubeapi.Own(t)
+	w := &world{
+		Client: server.Client(t), server: server, namespace: server.Namespace(t),
+		clock: clocktesting.NewFakePassiveClock(time.Unix(1800000000, 0)),
+	}
 	w.mysqld = mysqld.StartBare(t, "--log-bin=binlog", "--sync-binlog=0", "--gtid-mode=ON", "--enforce-gtid-consistency=ON",
 		"--skip-networking=OFF", "--bind-address=127.0.0.1", fmt.Sprint("--port=", mysqld.FreePort(t)))
 	w.mysqld.Query(t, "CREATE USER keelson@localhost; GRANT ALL ON *.* TO keelson@localhost WITH GRANT OPTION")
@@ -200,7 +201,7 @@ func (f roundTripper) RoundTrip(r *http.Request) (*http.Response, error) { retur
 
 func (w *world) runControllers(t *testing.T) {
 	t.Helper()
-	api := rest.CopyConfig(server.Config(t))
+	api := rest.CopyConfig(w.server.Config(t))
 	api.Wrap(func(next http.RoundTripper) http.RoundTripper {
 		return roundTripper(func(r *http.Request) (*http.Response, error) {
 			if r.Method != http.MethodGet {

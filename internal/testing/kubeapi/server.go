@@ -49,6 +49,19 @@ func (s *Server) Main(m *testing.M) {
 	}
 }
 
+// Own returns a server that ends with one test, which may therefore delete CRDs and leave objects behind.
+func Own(t *testing.T) *Server {
+	t.Helper()
+	ctrl.SetLogger(logr.Discard())
+	s := &Server{}
+	t.Cleanup(func() {
+		if err := s.stop(); err != nil {
+			t.Error(err)
+		}
+	})
+	return s
+}
+
 // Config starts the server if needed and returns a cluster administrator's client configuration.
 func (s *Server) Config(t *testing.T) *rest.Config {
 	t.Helper()
