@@ -102,6 +102,9 @@ const rows = "(WITH RECURSIVE n (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM n W
 
 func forgetsPagesAtARestart(t *testing.T, s *mysqld.Server) bool {
 	t.Helper()
+	// Otherwise the page cleaner could free three quarters of so small a pool, and temporary pages, which are never
+	// dumped, could hold the rest.
+	s.Query(t, "SET GLOBAL innodb_lru_scan_depth = 100, GLOBAL innodb_old_blocks_pct = 95")
 	s.Query(t, "CREATE TABLE app.pages (id INT PRIMARY KEY, body BLOB) SELECT i AS id, REPEAT('x', 50000) AS body FROM "+rows)
 	pages, file := queryNumber(t, s, "SELECT @@innodb_buffer_pool_size DIV @@innodb_page_size"), filepath.Join(s.Query(t, "SELECT @@datadir"), "ib_buffer_pool")
 	s.Stop(t)
