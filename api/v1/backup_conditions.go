@@ -31,7 +31,7 @@ const (
 	ConditionBackupSpaceAvailable ConditionType = "BackupSpaceAvailable"
 	// ConditionComplete reports whether a MySQLBackup, MySQLRestore or MySQLTableRestore has succeeded.
 	// True: it has. Reason BackupCompleted or RestoreCompleted.
-	// False: it is waiting (WaitingForCluster, WaitingForBackup, RestartRequired, SecretMissing), is in progress
+	// False: it is waiting (WaitingForCluster, WaitingForBackup, SecretMissing), is in progress
 	// (BackupRunning, Restoring), or has failed (BackupFailed, RestoreFailed, InvalidSpec, SnapshotUnsupported).
 	ConditionComplete ConditionType = "Complete"
 	// ConditionExpired reports that the data of a MySQLBackup is no longer stored.

@@ -26,7 +26,7 @@ type InitialSQL struct {
 // ConditionInitialSQLApplied is present on a MySQLCluster or MySQLDatabase with spec.initialSQL. The object is not
 // Ready until this condition is True.
 //   - True: nothing is left to run. Reason InitialSQLCompleted or InitialSQLSkipped.
-//   - False: reason InitialSQLPending, InitialSQLRunning, InitialSQLSourceInvalid, InitialSQLFailed or RestartRequired.
+//   - False: reason InitialSQLPending, InitialSQLRunning, InitialSQLSourceInvalid or InitialSQLFailed.
 const ConditionInitialSQLApplied ConditionType = "InitialSQLApplied"
 
 // Reasons of the condition InitialSQLApplied. Ready repeats them while that condition is False.
