@@ -39,3 +39,20 @@ func TestCatalogIsReadableByAnyUser(t *testing.T) {
 		t.Errorf("want the label of the catalog and no program, got %+v", files.Config)
 	}
 }
+
+// Published catalogs name a bundle by digest, so no toolchain or library may change the image of a released bundle.
+func TestReleasedBundleKeepsItsDigest(t *testing.T) {
+	t.Parallel()
+	const published = "sha256:487fcd4894248f96e4a35aae857239cef25ed398bac910b43a39b76ece7c0025"
+	files, err := Bundle("../../../olm/bundles/0.5.0", []string{"amd64", "arm64"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	index, err := files.Index(t.TempDir())
+	if err != nil {
+		t.Fatal(err)
+	}
+	if digest, err := index.Digest(); err != nil || digest.String() != published {
+		t.Errorf("the bundle of 0.5.0 has the digest %s (%v), want %s", digest, err, published)
+	}
+}

@@ -3,7 +3,7 @@
 package image
 
 import (
-	"compress/gzip"
+	"bytes"
 	"fmt"
 	"io"
 	"os"
@@ -81,7 +81,12 @@ func (i Image) layer() (v1.Layer, error) {
 	case Zstd:
 		options = []tarball.LayerOption{tarball.WithMediaType(types.OCILayerZStd), tarball.WithCompression(compression.ZStd)}
 	case Stored:
-		options = append(options, tarball.WithCompressionLevel(gzip.NoCompression))
+		archive, err := os.ReadFile(f.Name())
+		if err != nil {
+			return nil, err
+		}
+		packed := storedGzip(archive)
+		opener = func() (io.ReadCloser, error) { return io.NopCloser(bytes.NewReader(packed)), nil }
 	case Gzip:
 	}
 	return tarball.LayerFromOpener(opener, options...)
@@ -96,7 +101,7 @@ func Index(images []v1.Image) (v1.ImageIndex, error) {
 			return nil, fmt.Errorf("read image configuration: %w", err)
 		}
 		index = mutate.AppendManifests(index, mutate.IndexAddendum{
-			Add: img, Descriptor: v1.Descriptor{Platform: &v1.Platform{OS: config.OS, Architecture: config.Architecture}},
+			Add: img, Platform: &v1.Platform{OS: config.OS, Architecture: config.Architecture},
 		})
 	}
 	return index, nil
