@@ -1,6 +1,6 @@
 # syntax=docker/dockerfile:1
 # The operator's image for those who have Docker. `make images` makes the same image without it.
-ARG GO_IMAGE=docker.io/library/golang:1.26.8
+ARG GO_IMAGE=docker.io/library/golang:1.27.5
 ARG BASE_IMAGE=gcr.io/distroless/static:nonroot
 
 FROM --platform=${BUILDPLATFORM} ${GO_IMAGE} AS build

@@ -22,7 +22,7 @@ S3_IMAGE ?= docker.io/keelson/s3-test-server:1
 OLM_TEST_IMAGE ?= docker.io/keelson/olm-test:1
 OPM_TEST_IMAGE ?= quay.io/operator-framework/opm:latest
 # Builder and base images of the Dockerfile.
-GO_IMAGE ?= docker.io/library/golang:1.26.8
+GO_IMAGE ?= docker.io/library/golang:1.27.5
 BASE_IMAGE ?= gcr.io/distroless/static:nonroot
 # Runs the scorecard tests of the bundle.
 SCORECARD_IMAGE ?= quay.io/operator-framework/scorecard-test:v1.42.2

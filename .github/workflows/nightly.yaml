@@ -28,7 +28,7 @@ jobs:
     name: make test-race
     runs-on: ubuntu-24.04
     container:
-      image: docker.io/library/golang:1.26.8-bookworm
+      image: docker.io/library/golang:1.27.5-bookworm
       options: --privileged
     timeout-minutes: 150
     permissions:
@@ -53,7 +53,7 @@ jobs:
         share: [1/8, 2/8, 3/8, 4/8, 5/8, 6/8, 7/8, 8/8] # a job may run for six hours
     runs-on: ubuntu-24.04
     container:
-      image: docker.io/library/golang:1.26.8-bookworm
+      image: docker.io/library/golang:1.27.5-bookworm
       options: --privileged
     timeout-minutes: 360
     permissions:
@@ -73,7 +73,7 @@ jobs:
         with:
           # Debian's Node.js is too old for Azurite.
           environment-name: node
-          create-args: --override-channels --channel conda-forge nodejs=22
+          create-args: --override-channels --channel conda-forge nodejs=26
       - run: make debian-packages ALSO=sysbench
       - run: make release-check DEPTH=full
         shell: micromamba-shell {0}

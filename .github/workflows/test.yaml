@@ -35,7 +35,7 @@ jobs:
     # Debian, because the tests use MySQL from Debian's archive.
     runs-on: ubuntu-24.04
     container:
-      image: docker.io/library/golang:1.26.8-bookworm
+      image: docker.io/library/golang:1.27.5-bookworm
       options: --privileged
     timeout-minutes: 90
     permissions:

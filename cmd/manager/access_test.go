@@ -45,7 +45,7 @@ type accessWorld struct {
 
 func newAccessWorld(t *testing.T) *accessWorld {
 	t.Helper()
-	w := &accessWorld{admissionClient: admissionClient{Client: server.Client(t), namespace: server.Namespace(t)}}
+	w := &accessWorld{Client: server.Client(t), namespace: server.Namespace(t)}
 	as := func(user string, groups ...string) client.Client {
 		config := server.Config(t)
 		config.Impersonate, config.WarningHandler = rest.ImpersonationConfig{UserName: user, Groups: groups}, rest.NoWarnings{}
@@ -56,8 +56,8 @@ func newAccessWorld(t *testing.T) *accessWorld {
 	w.author, w.editor, w.operator = as("author"), as("editor", "editors"), as(serviceAccount)
 	bind := func(subjectKind, subject, roleKind, role string) {
 		wantAnswer(t, w.Create(t.Context(), &rbacv1.RoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, GenerateName: "binding-"},
-			RoleRef:    rbacv1.RoleRef{Kind: roleKind, Name: role}, Subjects: []rbacv1.Subject{{Kind: subjectKind, Name: subject}},
+			Namespace: w.namespace, GenerateName: "binding-",
+			RoleRef: rbacv1.RoleRef{Kind: roleKind, Name: role}, Subjects: []rbacv1.Subject{{Kind: subjectKind, Name: subject}},
 		}), "")
 	}
 	// No controller aggregates the role edit here, so its parts are bound.
@@ -68,7 +68,7 @@ func newAccessWorld(t *testing.T) *accessWorld {
 		bind(rbacv1.GroupKind, "editors", "ClusterRole", part.Name)
 	}
 	wantAnswer(t, w.Create(t.Context(), &rbacv1.Role{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "author"},
+		Namespace: w.namespace, Name: "author",
 		Rules: []rbacv1.PolicyRule{
 			{APIGroups: []string{naming.Group}, Resources: []string{"*"}, Verbs: []string{"*"}},
 			{APIGroups: []string{""}, Resources: []string{"secrets"}, ResourceNames: []string{"mine"}, Verbs: []string{"get"}},
@@ -294,7 +294,7 @@ func (c *countingClient) Apply(ctx context.Context, object runtime.ApplyConfigur
 
 func (w *accessWorld) testPolicyWrites(t *testing.T) {
 	g, ctx := gomega.NewWithT(t), t.Context()
-	policy := &admissionregistrationv1.ValidatingAdmissionPolicy{ObjectMeta: metav1.ObjectMeta{Name: naming.AccessPolicy}}
+	policy := &admissionregistrationv1.ValidatingAdmissionPolicy{Name: naming.AccessPolicy}
 	g.Expect(w.Patch(ctx, policy, mergePatch(t, `spec: {validations: [{expression: "true"}]}`))).To(gomega.Succeed())
 	counted := &countingClient{Client: w.operator}
 	for range 2 {

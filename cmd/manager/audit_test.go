@@ -70,8 +70,8 @@ func TestAuditWebhookRecordsRequests(t *testing.T) {
 	}
 	records("alice DELETE MySQLRestore/ undo of db: 0 to 0", func() {
 		life(&mysqlv1.MySQLRestore{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "undo"},
-			Spec:       mysqlv1.MySQLRestoreSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: "db"}},
+			Namespace: namespace, Name: "undo",
+			Spec: mysqlv1.MySQLRestoreSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: "db"}},
 		}, func() {})
 	})
 	meta, ref := metav1.ObjectMeta{Namespace: namespace, Name: "shop"}, mysqlv1.ClusterReference{Name: "db"}

@@ -14,7 +14,6 @@ import (
 	"github.com/onsi/gomega"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/ptr"
@@ -130,7 +129,7 @@ func TestLeaderStopsActingOnSlowAPIServerAndLeadsAgain(t *testing.T) {
 		awaitElected(t, mgr)
 		requests.slow.Store(true)
 		g.Eventually(leader.Of(mgr).Leads, time.Minute).Should(gomega.BeFalse(), "it gives up the lead")
-		object := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{naming.LabelCluster: "db"}}}
+		object := &corev1.ConfigMap{Namespace: namespace, Name: name, Labels: map[string]string{naming.LabelCluster: "db"}}
 		g.Expect(server.Client(t).Create(t.Context(), object)).To(gomega.Succeed())
 		key := types.NamespacedName{Namespace: namespace, Name: name}
 		g.Eventually(func() error { return mgr.GetCache().Get(t.Context(), key, object) }, time.Minute).Should(gomega.Succeed(), "its cache keeps running")

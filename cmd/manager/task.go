@@ -77,7 +77,9 @@ func serveStatus(listener net.Listener, report *task.Reporter) *http.Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET "+task.StatusPath, func(w http.ResponseWriter, _ *http.Request) {
 		w.Header().Set("Content-Type", "application/json")
-		_ = json.NewEncoder(w).Encode(report.Status()) // the operator asks again
+		if err := json.NewEncoder(w).Encode(report.Status()); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError) // the operator asks again
+		}
 	})
 	server := &http.Server{Handler: mux, ReadHeaderTimeout: 10 * time.Second}
 	go func() { _ = server.Serve(listener) }() // it returns when the server is closed

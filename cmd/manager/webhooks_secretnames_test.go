@@ -7,7 +7,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -30,7 +29,7 @@ func testSecretNameAdmission(t *testing.T, c client.Client) {
 		return a.object(t, "MySQLCluster", name, `version: 9.7.4, storage: {size: 1Gi}`)
 	}
 	secret := func(name string, labels map[string]string) client.Object {
-		return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: a.namespace, Name: name, Labels: labels}}
+		return &corev1.Secret{Namespace: a.namespace, Name: name, Labels: labels}
 	}
 
 	create(cluster("first"), "")

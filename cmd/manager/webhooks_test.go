@@ -17,7 +17,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/client-go/rest"
@@ -86,10 +85,8 @@ func installOperator(t *testing.T, admin client.Client) (int, *rest.Config) {
 	manifests.Install(t, admin, "default")
 	port := freePort(t)
 	endpoints := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: naming.OperatorNamespace, GenerateName: "webhooks-",
-			Labels: map[string]string{discoveryv1.LabelServiceName: naming.WebhookService},
-		},
+		Namespace: naming.OperatorNamespace, GenerateName: "webhooks-",
+		Labels:      map[string]string{discoveryv1.LabelServiceName: naming.WebhookService},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{kubeapi.EndpointAddress}}},
 		Ports:       []discoveryv1.EndpointPort{{Name: new(""), Port: new(int32(port)), Protocol: new(corev1.ProtocolTCP)}},
@@ -145,8 +142,8 @@ func startAuditedWebhooks(t *testing.T, admin client.Client, auditor *audit.Reco
 
 func newCluster(namespace, name string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Finalizers: []string{naming.Finalizer}},
-		Spec:       mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
+		Namespace: namespace, Name: name, Finalizers: []string{naming.Finalizer},
+		Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
 	}
 }
 
@@ -174,12 +171,12 @@ spec:
 // name.
 func rigidVolume(t *testing.T, admin client.Client, namespace, cluster string) (class string) {
 	t.Helper()
-	rigid := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{GenerateName: "rigid-"}, Provisioner: "example.com/none"}
+	rigid := &storagev1.StorageClass{GenerateName: "rigid-", Provisioner: "example.com/none"}
 	if err := admin.Create(t.Context(), rigid); err != nil {
 		t.Fatal(err)
 	}
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: naming.PVC(naming.Instance(cluster, 0))},
+		Namespace: namespace, Name: naming.PVC(naming.Instance(cluster, 0)),
 		Spec: corev1.PersistentVolumeClaimSpec{
 			StorageClassName: &rigid.Name, AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources: corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
@@ -240,7 +237,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 		}
 	})
 	t.Run("the scale subresource keeps to the rules without being asked about", func(t *testing.T) {
-		scaled := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "db"}}
+		scaled := &mysqlv1.MySQLCluster{Namespace: namespace, Name: "db"}
 		tooMany := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"replicas":10}}`))
 		if err := alice.SubResource("scale").Patch(t.Context(), scaled, tooMany); err == nil || !strings.Contains(err.Error(), "less than or equal to 9") {
 			t.Errorf("the API server answered %v, want a refusal", err)
@@ -249,7 +246,7 @@ func TestWebhooksServeRequestsAndFailOpen(t *testing.T) {
 
 	t.Run("a size that the volumes cannot have is refused", func(t *testing.T) {
 		rigid := rigidVolume(t, admin, namespace, "db")
-		db := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: "db"}}
+		db := &mysqlv1.MySQLCluster{Namespace: namespace, Name: "db"}
 		grow := client.RawPatch("application/merge-patch+json", []byte(`{"spec":{"storage":{"size":"20Gi"}}}`))
 		if err := alice.Patch(t.Context(), db, grow); !apierrors.IsInvalid(err) || !strings.Contains(err.Error(), "does not allow expansion") {
 			t.Errorf("the API server answered %v, want a refusal that names the StorageClass", err)

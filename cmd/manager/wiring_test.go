@@ -19,7 +19,6 @@ import (
 	rbacv1 "k8s.io/api/rbac/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -52,9 +51,9 @@ func bindRole(t *testing.T, c client.Client) {
 		t.Fatal(err)
 	}
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: operatorUser},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
-		Subjects:   []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: operatorUser}},
+		Name:     operatorUser,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
+		Subjects: []rbacv1.Subject{{APIGroup: rbacv1.GroupName, Kind: rbacv1.UserKind, Name: operatorUser}},
 	}
 	for _, object := range []client.Object{role, binding} {
 		if err := c.Create(t.Context(), object); err != nil {
@@ -144,8 +143,8 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 	watched := startOperatorUnderTest(t)
 	key := types.NamespacedName{Namespace: server.Namespace(t), Name: "db"}
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
-		Spec:       mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
+		Namespace: key.Namespace, Name: key.Name,
+		Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
 	}
 	if err := admin.Create(t.Context(), cluster); err != nil {
 		t.Fatal(err)
@@ -158,7 +157,7 @@ func TestOperatorConvergesWithItsGeneratedRole(t *testing.T) {
 	}, timeout).Should(gomega.Equal("Pending"), "nothing runs the pods here, so the cluster waits")
 
 	// A deleted child is noticed through the watch and comes back.
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: naming.ServiceRW(key.Name)}}
+	service := &corev1.Service{Namespace: key.Namespace, Name: naming.ServiceRW(key.Name)}
 	if err := admin.Delete(t.Context(), service); err != nil {
 		t.Fatal(err)
 	}
@@ -228,7 +227,7 @@ func TestUnrelatedObjectsAreNotCached(t *testing.T) {
 		{nil, false},
 		{map[string]string{naming.LabelCluster: "db"}, true},
 	} {
-		object := &corev1.LimitRange{ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "of-a-kind", Labels: c.labels}}
+		object := &corev1.LimitRange{Namespace: server.Namespace(t), Name: "of-a-kind", Labels: c.labels}
 		if err := server.Client(t).Create(t.Context(), object); err != nil {
 			t.Fatal(err)
 		}

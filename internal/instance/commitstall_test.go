@@ -56,7 +56,7 @@ func TestPartlyReceivedTransactionIsNotHeld(t *testing.T) {
 // See role.Memory.MayCommit.
 func TestClosedPrimaryDefersNoOpTransactions(t *testing.T) {
 	noOps := gtid.MustParse("00000000-0000-0000-0000-000000000001:8")
-	m := &Manager{state: state{memory: &role.Memory{}, gapProbesLeft: gapProbeCount}}
+	m := &Manager{memory: &role.Memory{}, gapProbesLeft: gapProbeCount}
 	m.inbox.noOpGTIDs = noOps
 	m.noOpsInFlight.Store(1) // there is no server to commit on
 	m.injecting.Store(true)

@@ -90,7 +90,7 @@ func TestFreezeDuringPassCountsFromFirstQuery(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer func() { _ = db.Close() }() // it never had a connection
-	m := &Manager{log: logr.Discard(), state: state{server: &mysqld.Server{DB: db}, answering: true, served: true}}
+	m := &Manager{log: logr.Discard(), server: &mysqld.Server{DB: db}, answering: true, served: true}
 	var asked time.Time
 	m.runWhileAnswering(t.Context(),
 		func() {},

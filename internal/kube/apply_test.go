@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 )
@@ -32,14 +31,14 @@ func TestApplyRereadsChangedObject(t *testing.T) {
 		{"a", "3", "3306", true, 3},
 		{"b", "3", "3307", false, 4}, // deleted and recreated
 	} {
-		live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop"}, Data: map[string]string{"port": step.port}}
+		live := &corev1.ConfigMap{Name: "db", Namespace: "shop", Data: map[string]string{"port": step.port}}
 		live.SetUID(types.UID(step.uid))
 		live.SetResourceVersion(step.version)
 		if same, _, err := isApplied(c, kind, live, "owner", want); err != nil || same != step.same || read != step.read {
 			t.Errorf("step %d: isApplied() = %t, %v after reading %d times, want %t after %d", i, same, err, read, step.same, step.read)
 		}
 	}
-	live := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop", UID: "a", ResourceVersion: "3"}, Data: want.Data}
+	live := &corev1.ConfigMap{Name: "db", Namespace: "shop", UID: "a", ResourceVersion: "3", Data: want.Data}
 	changed := corev1ac.ConfigMap("db", "shop").WithData(map[string]string{"port": "3308"})
 	if same, _, err := isApplied(c, kind, live, "owner", changed); same || err != nil {
 		t.Errorf("isApplied() = %t, %v for another desired state of an unchanged object", same, err)

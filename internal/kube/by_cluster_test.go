@@ -9,7 +9,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -31,7 +30,7 @@ func (l laggingPods) List(_ context.Context, list client.ObjectList, options ...
 	}
 	pods := list.(*corev1.PodList)
 	for _, name := range l.listed {
-		pods.Items = append(pods.Items, corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name}})
+		pods.Items = append(pods.Items, corev1.Pod{Name: name})
 	}
 	return nil
 }

@@ -133,8 +133,8 @@ func TestTruncateCutsBetweenCharacters(t *testing.T) {
 func TestOnlyActionableChangesTriggerAReconcile(t *testing.T) {
 	base := func() *mysqlv1.MySQLCluster {
 		return &mysqlv1.MySQLCluster{
-			ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1", Generation: 1},
-			Status:     mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Revision: 1}},
+			ResourceVersion: "1", Generation: 1,
+			Status: mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Revision: 1}},
 		}
 	}
 	tests := map[string]struct {
@@ -160,7 +160,7 @@ func TestOnlyActionableChangesTriggerAReconcile(t *testing.T) {
 			}
 		})
 	}
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{ResourceVersion: "1"}}
+	pod := &corev1.Pod{ResourceVersion: "1"}
 	if Changed().Update(event.UpdateEvent{ObjectOld: pod, ObjectNew: pod}) {
 		t.Error("the resync of a pod wakes a reconcile that the cluster's own resync brings anyway")
 	}

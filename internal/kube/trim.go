@@ -48,12 +48,13 @@ func IsOfServiceRW(slice client.Object) bool {
 }
 
 func keepWriteAddresses(slice *discoveryv1.EndpointSlice) {
-	kept := discoveryv1.EndpointSlice{TypeMeta: slice.TypeMeta, ObjectMeta: metav1.ObjectMeta{
+	kept := discoveryv1.EndpointSlice{
+		TypeMeta:  slice.TypeMeta,
 		Namespace: slice.Namespace, Name: slice.Name, UID: slice.UID, ResourceVersion: slice.ResourceVersion,
 		Labels: map[string]string{
 			naming.LabelCluster: slice.Labels[naming.LabelCluster], discoveryv1.LabelServiceName: slice.Labels[discoveryv1.LabelServiceName],
 		},
-	}}
+	}
 	if IsOfServiceRW(slice) {
 		for _, endpoint := range slice.Endpoints {
 			kept.Endpoints = append(kept.Endpoints, discoveryv1.Endpoint{Addresses: endpoint.Addresses})

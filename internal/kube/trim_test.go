@@ -24,10 +24,10 @@ func trim(t *testing.T, object any) {
 }
 
 func TestTrimKeepsAppliedFields(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{ManagedFields: []metav1.ManagedFieldsEntry{
+	pod := &corev1.Pod{ManagedFields: []metav1.ManagedFieldsEntry{
 		{Manager: "kubelet", Operation: metav1.ManagedFieldsOperationUpdate},
 		{Manager: naming.OwnerRole, Operation: metav1.ManagedFieldsOperationApply},
-	}}}
+	}}
 	if trim(t, pod); len(pod.ManagedFields) != 1 || pod.ManagedFields[0].Manager != naming.OwnerRole {
 		t.Errorf("managedFields are %v, want only the applied ones", pod.ManagedFields)
 	}
@@ -36,8 +36,8 @@ func TestTrimKeepsAppliedFields(t *testing.T) {
 func TestTrimKeepsOnlyTheAddressesOfServiceRW(t *testing.T) {
 	for service, want := range map[string]int{naming.ServiceRW("db"): 1, naming.ServiceRO("db"): 0} {
 		slice := &discoveryv1.EndpointSlice{
-			ObjectMeta: metav1.ObjectMeta{Labels: map[string]string{naming.LabelCluster: "db", discoveryv1.LabelServiceName: service, "other": ""}},
-			Endpoints:  []discoveryv1.Endpoint{{Addresses: []string{"10.0.0.1"}}},
+			Labels:    map[string]string{naming.LabelCluster: "db", discoveryv1.LabelServiceName: service, "other": ""},
+			Endpoints: []discoveryv1.Endpoint{{Addresses: []string{"10.0.0.1"}}},
 		}
 		if trim(t, slice); len(slice.Labels) != 2 || len(slice.Endpoints) != want || want > 0 && len(slice.Endpoints[0].Addresses) != 1 {
 			t.Errorf("%s: the cache holds %v, want two labels and %d addresses", service, slice, want)
@@ -48,13 +48,14 @@ func TestTrimKeepsOnlyTheAddressesOfServiceRW(t *testing.T) {
 func TestTrimmedDashboardIsComparedByHash(t *testing.T) {
 	text := strings.Repeat("panel ", 100)
 	stored := func(name string) *corev1.ConfigMap {
-		live := &corev1.ConfigMap{Data: map[string]string{"d.json": text}, ObjectMeta: metav1.ObjectMeta{
+		live := &corev1.ConfigMap{
+			Data: map[string]string{"d.json": text},
 			Name: name, Namespace: "shop", Labels: map[string]string{naming.LabelCluster: "db"},
 			ManagedFields: []metav1.ManagedFieldsEntry{{
 				Manager: "owner", Operation: metav1.ManagedFieldsOperationApply, APIVersion: "v1", FieldsType: "FieldsV1",
 				FieldsV1: metav1.NewFieldsV1(`{"f:data":{"f:d.json":{}}}`),
 			}},
-		}}
+		}
 		trim(t, live)
 		return live
 	}

@@ -26,7 +26,7 @@ func UninstallCause(ctx context.Context, uncached client.Reader, deleted metav1.
 	for _, resource := range append([]string{"mysqlclusters", "mysqlbackups", "mysqlbackupschedules", "mysqlrestores"}, additional...) {
 		name := resource + "." + naming.Group
 		crd := &metav1.PartialObjectMetadata{
-			TypeMeta: metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"},
+			APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition",
 		}
 		switch err := uncached.Get(ctx, client.ObjectKey{Name: name}, crd); {
 		case apierrors.IsNotFound(err):

@@ -23,10 +23,11 @@ func TestQuote(t *testing.T) {
 }
 
 func TestInitializeFileCreatesAccounts(t *testing.T) {
-	text := InitializeFile(InitialData{Database: "my_app", Accounts: Accounts{
+	text := InitializeFile(InitialData{
+		Database:    "my_app",
 		ManagerUser: "m", ManagerPassword: "a'b", CloneUser: "c", ClonePassword: "p", CatchupUser: "k", CatchupPassword: "p",
 		Owner: "o", OwnerPassword: "p\nq",
-	}})
+	})
 	for _, want := range []string{
 		"CREATE USER IF NOT EXISTS 'm'@'localhost' IDENTIFIED ", "CREATE DATABASE IF NOT EXISTS `my_app`;\n",
 		"GRANT ALL ON `my\\_app`.* TO 'o'@'%';\n", "DROP USER IF EXISTS 'root'@'localhost';\n", ` REQUIRE SSL;`,
@@ -65,7 +66,7 @@ func TestInitFileLocksFirst(t *testing.T) {
 // An account that may log in without TLS exposes its password. Locked accounts count too, because they may be
 // unlocked.
 func TestNetworkAccountsRequireTLS(t *testing.T) {
-	text := InitializeFile(InitialData{Accounts: Accounts{ManagerUser: "m", CloneUser: "c", CatchupUser: "k", Members: []string{"r0", "r1"}, Owner: "o"}})
+	text := InitializeFile(InitialData{ManagerUser: "m", CloneUser: "c", CatchupUser: "k", Members: []string{"r0", "r1"}, Owner: "o"})
 	for line := range strings.Lines(text) {
 		if strings.HasPrefix(line, "CREATE USER") && strings.Contains(line, `@'%'`) && !strings.Contains(line, " REQUIRE ") {
 			t.Errorf("this account does not need TLS: %s", line)

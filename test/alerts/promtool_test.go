@@ -33,7 +33,7 @@ type rule struct {
 // rules returns the alerts of the cluster shop/db and those in config/prometheus.
 func rules(t *testing.T) []rule {
 	t.Helper()
-	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"}}
+	cluster := &mysqlv1.MySQLCluster{Namespace: "shop", Name: "db"}
 	cluster.Spec.Storage.MaxSize = new(resource.MustParse("1000"))
 	cluster.Spec.Replication.MaxLag = &metav1.Duration{Duration: 2 * time.Minute}
 	cluster.Spec.Failover.MaxCatchUpTime = &metav1.Duration{Duration: 5 * time.Second}

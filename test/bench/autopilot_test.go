@@ -98,7 +98,7 @@ func TestAutopilot(t *testing.T) {
 }
 
 func (s *sizedCluster) create(ctx context.Context, ns string, rows int) (err error) {
-	s.c = &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: s.name}}
+	s.c = &mysqlv1.MySQLCluster{Namespace: ns, Name: s.name}
 	spec := &s.c.Spec
 	spec.Version, spec.DeletionPolicy, spec.Replicas = env.Version, mysqlv1.DeletionDelete, new(int32(1))
 	spec.Storage.Size, spec.TLS.Required = resource.MustParse("1Gi"), new(false)

@@ -20,7 +20,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -61,7 +60,7 @@ func eventually(t *testing.T, ask func() error) {
 // namespace creates a namespace that is deleted when the test ends.
 func namespace(t *testing.T) string {
 	t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{GenerateName: "bench-"}}
+	ns := &corev1.Namespace{GenerateName: "bench-"}
 	must(t, env.Create(t.Context(), ns))
 	t.Cleanup(func() {
 		ctx := context.WithoutCancel(t.Context())
@@ -89,7 +88,7 @@ func withOneGiB(s *mysqlv1.MySQLClusterSpec) {
 // cluster creates a MySQLCluster, after applying change to its spec, and waits until it is healthy.
 func cluster(t *testing.T, ns, name string, replicas int32, change func(*mysqlv1.MySQLClusterSpec)) *mysqlv1.MySQLCluster {
 	t.Helper()
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
+	c := &mysqlv1.MySQLCluster{Namespace: ns, Name: name}
 	c.Spec.Version, c.Spec.DeletionPolicy, c.Spec.Replicas = env.Version, mysqlv1.DeletionDelete, &replicas
 	c.Spec.Storage.Size = resource.MustParse("1Gi")
 	c.Spec.Resources = resources()

@@ -14,7 +14,6 @@ import (
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -125,7 +124,7 @@ func killedWithPod(ctx context.Context, _ subject, victim framework.Container) (
 }
 
 func deleted(ctx context.Context, victim framework.Container, options ...client.DeleteOption) error {
-	return env.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: victim.Namespace, Name: victim.Pod}}, options...)
+	return env.Delete(ctx, &corev1.Pod{Namespace: victim.Namespace, Name: victim.Pod}, options...)
 }
 
 func partitioned(ctx context.Context, _ subject, victim framework.Container) (func() error, error) {

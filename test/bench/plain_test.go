@@ -38,14 +38,14 @@ func plainServers(t *testing.T, ns, name, options string) {
 	size.Limits[corev1.ResourceMemory] = resource.MustParse("2Gi")
 	three, uid, labels := int32(3), int64(999), map[string]string{labelPlain: name}
 	must(t, env.Create(t.Context(), &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
-		Spec:       corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: labels, PublishNotReadyAddresses: true},
+		Namespace: ns, Name: name,
+		Spec: corev1.ServiceSpec{ClusterIP: corev1.ClusterIPNone, Selector: labels, PublishNotReadyAddresses: true},
 	}))
-	set := &appsv1.StatefulSet{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name, Labels: labels}}
+	set := &appsv1.StatefulSet{Namespace: ns, Name: name, Labels: labels}
 	set.Spec = appsv1.StatefulSetSpec{
 		Replicas: &three, ServiceName: name, PodManagementPolicy: appsv1.ParallelPodManagement, Selector: &metav1.LabelSelector{MatchLabels: labels},
 		VolumeClaimTemplates: []corev1.PersistentVolumeClaim{{
-			ObjectMeta: metav1.ObjectMeta{Name: "data"},
+			Name: "data",
 			Spec: corev1.PersistentVolumeClaimSpec{
 				AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 				Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
@@ -63,7 +63,7 @@ func plainServers(t *testing.T, ns, name, options string) {
 				Command: []string{"sh", "-c", fmt.Sprintf(servers, options)},
 				ReadinessProbe: &corev1.Probe{
 					PeriodSeconds: 1, // TCP, because an exec probe per second in three containers takes half a core
-					ProbeHandler:  corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(3306)}},
+					TCPSocket:     &corev1.TCPSocketAction{Port: intstr.FromInt32(3306)},
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "data", MountPath: "/var/lib/mysql"}},
 			}},
@@ -108,7 +108,7 @@ func (p plain) application(t *testing.T, primary framework.Container) {
 	_, err := p.sql(t.Context(), primary, "CREATE DATABASE app; CREATE USER app IDENTIFIED BY '"+password+"'; GRANT ALL ON app.* TO app")
 	must(t, err)
 	must(t, env.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: p.ns, Name: p.name},
+		Namespace: p.ns, Name: p.name,
 		StringData: map[string]string{"username": "app", "password": password, "database": "app", "port": "3306"},
 	}))
 }

@@ -15,7 +15,6 @@ import (
 
 	"golang.org/x/sync/errgroup"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -109,7 +108,7 @@ func expectOutput(t *testing.T, c *mysqlv1.MySQLCluster, instance, query, want s
 
 func timeBackup(t *testing.T, c *mysqlv1.MySQLCluster, method mysqlv1.BackupMethod) time.Duration {
 	t.Helper()
-	b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "bench-"}}
+	b := &mysqlv1.MySQLBackup{Namespace: c.Namespace, GenerateName: "bench-"}
 	b.Spec.MySQLClusterRef.Name, b.Spec.Method, b.Spec.DeletionPolicy = c.Name, method, mysqlv1.BackupDelete
 	if method == mysqlv1.BackupVolumeSnapshot {
 		b.Spec.VolumeSnapshotClassName = os.Getenv("E2E_SNAPSHOT_CLASS")

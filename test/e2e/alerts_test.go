@@ -208,8 +208,8 @@ func createExpiringCA(t *testing.T, c *mysqlv1.MySQLCluster) {
 	key, err := ca.KeyPEM()
 	must(t, err)
 	must(t, env.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretCA(c.Name)},
-		Data:       map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.KeyCAKey: key},
+		Namespace: c.Namespace, Name: naming.SecretCA(c.Name),
+		Data: map[string][]byte{naming.KeyCACert: ca.CertPEM(), naming.KeyCAKey: key},
 	}))
 }
 

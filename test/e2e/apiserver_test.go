@@ -20,7 +20,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -194,7 +193,7 @@ func (o relayedOperator) losesLease(t *testing.T, c *mysqlv1.MySQLCluster) {
 	o.awaitLeaderStatus(t, 0)
 	must(t, o.relay.Flush(t.Context())) // the writes of its term
 	// A leader would recreate this object, even with slow requests.
-	budget := &policyv1.PodDisruptionBudget{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.PDB(c.Name)}}
+	budget := &policyv1.PodDisruptionBudget{Namespace: c.Namespace, Name: naming.PDB(c.Name)}
 	must(t, env.Delete(t.Context(), budget))
 	exists := func() error { return env.Get(t.Context(), client.ObjectKeyFromObject(budget), budget) }
 	lasts(t, func() error {
@@ -246,7 +245,7 @@ func TestChaosPrimaryKilledDuringHandover(t *testing.T) {
 		anOperator(t, standby, func(*corev1.PodSpec) {})
 		if !t.Run("the "+names[i]+" leader is deleted", func(t *testing.T) {
 			a.within(5*time.Second).underLoad(t, func() {
-				must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: naming.OperatorNamespace, Name: names[i]}}))
+				must(t, env.Delete(t.Context(), &corev1.Pod{Namespace: naming.OperatorNamespace, Name: names[i]}))
 				signal(t, now, now.Status.HA.Primary, "KILL")
 				replaced(t, now)
 				now = ready(t, now, 4*time.Minute)

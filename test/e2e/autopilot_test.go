@@ -114,7 +114,7 @@ func replaceOperatorPod(t *testing.T) {
 	before, err := env.Leader(t.Context())
 	must(t, err)
 	name, _, _ := strings.Cut(before, "_")
-	must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: naming.OperatorNamespace, Name: name}}))
+	must(t, env.Delete(t.Context(), &corev1.Pod{Namespace: naming.OperatorNamespace, Name: name}))
 	eventually(t, 3*time.Minute, func() error {
 		now, err := env.Leader(t.Context())
 		if err == nil && (now == "" || now == before) {
@@ -292,8 +292,8 @@ func TestAutopilotQuota(t *testing.T) {
 	t.Parallel()
 	p := newPiloted(t, 1, nil)
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: p.c.Namespace, Name: "cpu"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsCPU: resource.MustParse("60m")}},
+		Namespace: p.c.Namespace, Name: "cpu",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourceRequestsCPU: resource.MustParse("60m")}},
 	}
 	must(t, env.Create(t.Context(), quota))
 	eventually(t, time.Minute, func() error {

@@ -13,7 +13,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -27,7 +26,7 @@ func TestBackupRefreshesAStagingCopy(t *testing.T) {
 	s3 := startS3(t)
 	production := manifest(t, namespaceWithS3(t, s3), "one_instance")
 	production.Name, production.Spec.Backup = "my-cluster", &mysqlv1.BackupSpec{StoragePath: storagePath}
-	staging := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: namespaceWithS3(t, s3), Name: "copy"}}
+	staging := &mysqlv1.MySQLCluster{Namespace: namespaceWithS3(t, s3), Name: "copy"}
 	steps, shell, p := refreshSteps(t, production.Namespace, staging.Namespace), newTutorialShell(t), install(t, production)
 	backedUp(t, production)
 	source, passwords := application(t, production), passwordsOfProduction(t, production)
@@ -43,7 +42,7 @@ func TestBackupRefreshesAStagingCopy(t *testing.T) {
 			must(t, shell.run(t, step[1], step[2]))
 		}
 		if round == 0 { // the second round must accept the same passwords
-			user := &mysqlv1.MySQLUser{ObjectMeta: metav1.ObjectMeta{Namespace: staging.Namespace, Name: "shop-api"}}
+			user := &mysqlv1.MySQLUser{Namespace: staging.Namespace, Name: "shop-api"}
 			awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
 			own["shop-api"] = secretValue(t, staging.Namespace, user.Status.SecretName, naming.KeyAppPassword)
 			own["app"] = secretValue(t, staging.Namespace, naming.SecretApp(staging.Name), naming.KeyAppPassword)
@@ -92,7 +91,7 @@ func passwordsOfProduction(t *testing.T, c *mysqlv1.MySQLCluster) map[string]str
 		naming.AccountBackup: naming.BackupPassword(clone), naming.AccountLoader: naming.LoaderPassword(clone),
 	}
 	for _, name := range []string{"shop-api", "reports"} {
-		user := &mysqlv1.MySQLUser{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name}}
+		user := &mysqlv1.MySQLUser{Namespace: c.Namespace, Name: name}
 		user.Spec.MySQLClusterRef.Name = c.Name
 		user.Spec.Grants = []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT"}, Database: "app"}}
 		must(t, env.Create(t.Context(), user))

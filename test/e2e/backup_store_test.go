@@ -53,7 +53,7 @@ func TestBackupStoreOutageIsNamed(t *testing.T) {
 	c.Spec.Backup = &mysqlv1.BackupSpec{StoragePath: storagePath}
 	backedUp(t, c)
 
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: s3.Shell.Namespace, Name: s3.Shell.Pod}}
+	service := &corev1.Service{Namespace: s3.Shell.Namespace, Name: s3.Shell.Pod}
 	mergePatch(t, service, `{"spec":{"selector":{"down":"true"}}}`)
 	// A connection that is open outlasts the Service's endpoints.
 	must(t, env.DeleteAllOf(t.Context(), &corev1.Pod{}, client.InNamespace(c.Namespace), client.MatchingLabels{naming.LabelTask: "archive"}))

@@ -65,8 +65,8 @@ func serverTime(t *testing.T, a app) string {
 func beginRestore(t *testing.T, c *mysqlv1.MySQLCluster, target *mysqlv1.RecoveryTarget) *mysqlv1.MySQLRestore {
 	t.Helper()
 	restore := &mysqlv1.MySQLRestore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "restore-"},
-		Spec:       mysqlv1.MySQLRestoreSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Target: target},
+		Namespace: c.Namespace, GenerateName: "restore-",
+		Spec: mysqlv1.MySQLRestoreSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Target: target},
 	}
 	must(t, env.Create(t.Context(), restore))
 	return restore
@@ -161,7 +161,7 @@ func TestBackupRestoreInPlace(t *testing.T) {
 	t.Run("a restore that is canceled while the instances stop changes nothing", func(t *testing.T) {
 		before := read(t, c).Status.HA.ClusterUID
 		// The finalizer keeps the restore in the step Stopping.
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.Instance(c.Name, 2)}}
+		pod := &corev1.Pod{Namespace: c.Namespace, Name: naming.Instance(c.Name, 2)}
 		mergePatch(t, pod, `{"metadata":{"finalizers":["example.com/hold"]}}`)
 		restore := beginRestore(t, c, nil)
 		eventually(t, backupTimeout, func() error {
@@ -283,7 +283,7 @@ func loseNamespace(t *testing.T, c *mysqlv1.MySQLCluster, a app) (required int) 
 		}
 	}
 	must(t, env.KillInstances(t.Context(), c.Namespace, naming.Instance(c.Name, 0), naming.Instance(c.Name, 1), naming.Instance(c.Name, 2)))
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}
+	ns := &corev1.Namespace{Name: c.Namespace}
 	must(t, env.Delete(t.Context(), ns))
 	must(t, env.DeleteAllOf(t.Context(), &corev1.Pod{}, client.InNamespace(ns.Name), client.GracePeriodSeconds(0)))
 	eventually(t, backupTimeout, func() error {
@@ -317,7 +317,7 @@ func createAll(t *testing.T, ns string, text []byte) {
 func createSecret(t *testing.T, ns, name, key, value string) {
 	t.Helper()
 	must(t, env.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}, StringData: map[string]string{key: value},
+		Namespace: ns, Name: name, StringData: map[string]string{key: value},
 	}))
 }
 
@@ -333,7 +333,7 @@ func TestBackupKinds(t *testing.T) {
 	a := application(t, c)
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY); INSERT INTO t VALUES (1)")
 	backup := func(name string) *mysqlv1.MySQLBackup {
-		b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
+		b := &mysqlv1.MySQLBackup{Namespace: ns, Name: name}
 		b.Spec.MySQLClusterRef.Name = c.Name
 		return b
 	}
@@ -362,7 +362,7 @@ func TestBackupKinds(t *testing.T) {
 		mustLocal(t, ns, "shop-0", "CREATE DATABASE shop; CREATE USER root IDENTIFIED BY 'p$(x)'; GRANT ALL ON *.* TO root")
 		createSecret(t, ns, "db-secret", "password", "p$(x)")
 		applyManifests(t, ns, "schedule-external.yaml")
-		schedule := &mysqlv1.MySQLBackupSchedule{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "legacy-nightly"}}
+		schedule := &mysqlv1.MySQLBackupSchedule{Namespace: ns, Name: "legacy-nightly"}
 		mergePatch(t, schedule, `{"spec":{"databaseHost":"shop-rw","schedule":"* * * * *"}}`)
 		mergePatch(t, c, `{"spec":{"backup":{"verifySchedule":"* * * * *"}}}`)
 		eventually(t, backupTimeout, func() error {

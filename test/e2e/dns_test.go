@@ -63,9 +63,7 @@ func addSilentDNSServer(t *testing.T) net.PacketConn {
 	once(t, server.Close)
 	port := int32(netip.MustParseAddrPort(server.LocalAddr().String()).Port())
 	slice := &discoveryv1.EndpointSlice{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: metav1.NamespaceSystem, GenerateName: "lost-", Labels: map[string]string{discoveryv1.LabelServiceName: "kube-dns"},
-		},
+		Namespace: metav1.NamespaceSystem, GenerateName: "lost-", Labels: map[string]string{discoveryv1.LabelServiceName: "kube-dns"},
 		AddressType: discoveryv1.AddressTypeIPv4,
 		Endpoints:   []discoveryv1.Endpoint{{Addresses: []string{host}}},
 		Ports:       []discoveryv1.EndpointPort{{Name: new("dns"), Port: &port, Protocol: new(corev1.ProtocolUDP)}},

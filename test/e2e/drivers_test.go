@@ -19,7 +19,6 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/cli-runtime/pkg/genericclioptions"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -66,7 +65,7 @@ func (a app) withGoDriver(t *testing.T, dsn, statement string) error {
 func TestClientAccess(t *testing.T) {
 	ns := namespace(t)
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: naming.SecretApp("two")},
+		Namespace: ns, Name: naming.SecretApp("two"),
 		StringData: map[string]string{naming.KeyAppPassword: `p@ss:/w?rd#%41&+ "ä'\)`},
 	}
 	must(t, env.Create(t.Context(), secret))

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -111,6 +110,6 @@ func containersCrash(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 
 func deletePrimary(t *testing.T, c *mysqlv1.MySQLCluster, options ...client.DeleteOption) {
 	t.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Status.HA.Primary}}
+	pod := &corev1.Pod{Namespace: c.Namespace, Name: c.Status.HA.Primary}
 	must(t, env.Delete(t.Context(), pod, options...))
 }

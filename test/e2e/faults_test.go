@@ -128,9 +128,9 @@ func TestRetainedVolumesAreAdopted(t *testing.T) {
 	a.write(t, "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(20)); INSERT INTO t VALUES (1, 'hello')")
 	deleteCluster(t, c)
 	for _, secret := range []string{naming.SecretInternal(c.Name), naming.SecretApp(c.Name)} {
-		must(t, env.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: secret}}))
+		must(t, env.Delete(t.Context(), &corev1.Secret{Namespace: c.Namespace, Name: secret}))
 	}
-	must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: a.Pod}}))
+	must(t, env.Delete(t.Context(), &corev1.Pod{Namespace: a.Namespace, Name: a.Pod}))
 	again := create(t, c.Namespace, "three_instances")
 	ready(t, again, 4*time.Minute)
 	eventually(t, time.Minute, func() error {
@@ -234,7 +234,7 @@ func TestPendingRestart(t *testing.T) {
 		t.Errorf("the change restarted\n%s\nto\n%s", before, after)
 	}
 	pod := naming.Instance(c.Name, 0)
-	must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: pod}}))
+	must(t, env.Delete(t.Context(), &corev1.Pod{Namespace: c.Namespace, Name: pod}))
 	becomes(t, c, 2*time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionTrue, ""})
 	now = ready(t, c, 2*time.Minute)
 	if got := strings.TrimSpace(mustLocal(t, c.Namespace, now.Status.Primary, "SELECT @@max_connections")); got != "77" {

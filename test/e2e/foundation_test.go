@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -363,14 +362,14 @@ func replicaWiped(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 // a cluster with the same name.
 func recreatedOverRetainedVolumes(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	rows := a.write(t, "SELECT COUNT(*) FROM t")
-	must(t, env.Delete(t.Context(), &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: a.Pod}}))
+	must(t, env.Delete(t.Context(), &corev1.Pod{Namespace: a.Namespace, Name: a.Pod}))
 	deleteCluster(t, c)
 	kept := &corev1.PersistentVolumeClaimList{}
 	must(t, env.List(t.Context(), kept, client.InNamespace(c.Namespace)))
 	if len(kept.Items) != int(*c.Spec.Replicas) {
 		t.Fatalf("%d PVCs were retained, want %d", len(kept.Items), *c.Spec.Replicas)
 	}
-	pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.PVC(naming.Instance(c.Name, 0))}}
+	pvc := &corev1.PersistentVolumeClaim{Namespace: c.Namespace, Name: naming.PVC(naming.Instance(c.Name, 0))}
 	must(t, env.Delete(t.Context(), pvc))
 	eventually(t, time.Minute, func() error {
 		if err := env.Get(t.Context(), client.ObjectKeyFromObject(pvc), pvc); apierrors.IsNotFound(err) {

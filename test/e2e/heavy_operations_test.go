@@ -13,7 +13,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -73,7 +72,7 @@ func (l loaded) addAndWithdraw(t *testing.T, tenant *corev1.Namespace) {
 
 func (l loaded) backUp(t *testing.T, method mysqlv1.BackupMethod) *mysqlv1.MySQLBackup {
 	t.Helper()
-	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: l.c.Namespace, GenerateName: "loaded-"}}
+	backup := &mysqlv1.MySQLBackup{Namespace: l.c.Namespace, GenerateName: "loaded-"}
 	backup.Spec.MySQLClusterRef.Name, backup.Spec.Method = l.c.Name, method
 	must(t, env.Create(t.Context(), backup))
 	finishes(t, backup, mysqlv1.OperationCompleted, "")

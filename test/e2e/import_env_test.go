@@ -67,10 +67,10 @@ func newImport(t *testing.T, source *legacy.Server, name, version string) *liveI
 		"legacy": {naming.KeySourceUsername: legacy.User, naming.KeySourcePassword: legacy.Password},
 		shopUser: {"username": shopUser, "password": shopPassword, "database": "shop", "port": "3306"},
 	} {
-		must(t, env.Create(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: secret}, StringData: data}))
+		must(t, env.Create(t.Context(), &corev1.Secret{Namespace: c.Namespace, Name: secret, StringData: data}))
 	}
 	if isStrict() {
-		policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "mysql-to-outside"}}
+		policy := &networkingv1.NetworkPolicy{Namespace: c.Namespace, Name: "mysql-to-outside"}
 		mergePatch(t, policy, fmt.Sprintf(`{"spec":{"egress":[{"ports":[{"port":%d}]}]}}`, source.Port))
 	}
 	return &liveImport{c: c, source: source}

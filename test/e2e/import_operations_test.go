@@ -55,7 +55,7 @@ func TestImportBesideOtherOperations(t *testing.T) {
 		m.setPhase(t, mysqlv1.ImportCutover)
 	})
 	changeSpec(t, m.c, func(s *mysqlv1.MySQLClusterSpec) { s.Import, s.ReadReplicas = nil, 0 })
-	awaitRemoval(t, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: m.c.Namespace, Name: naming.ServiceFeed(m.c.Name)}})
+	awaitRemoval(t, &corev1.Service{Namespace: m.c.Namespace, Name: naming.ServiceFeed(m.c.Name)})
 	const ledger = "SELECT COUNT(*), BIT_XOR(copy), @@read_only FROM shop.ledger"
 	want := mustLocal(t, m.c.Namespace, read(t, m.c).Status.HA.Primary, ledger)
 	finishes(t, beginRestore(t, m.c, nil), mysqlv1.OperationCompleted, "")

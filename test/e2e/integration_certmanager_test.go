@@ -13,7 +13,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -53,7 +52,7 @@ func requestCertificate(t *testing.T, c *mysqlv1.MySQLCluster) *userca.Pair {
 	t.Helper()
 	ca := userca.Root(t, "company", time.Now())
 	must(t, env.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "company-ca"}, Data: map[string][]byte{"tls.crt": ca.CertPEM, "tls.key": ca.KeyPEM},
+		Namespace: c.Namespace, Name: "company-ca", Data: map[string][]byte{"tls.crt": ca.CertPEM, "tls.key": ca.KeyPEM},
 	}))
 	createAll(t, c.Namespace, []byte(`{apiVersion: cert-manager.io/v1, kind: Issuer, metadata: {name: company-ca}, spec: {ca: {secretName: company-ca}}}`))
 	page, err := os.ReadFile("../../docs/tls.md")

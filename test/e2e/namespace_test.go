@@ -28,11 +28,11 @@ func TestClusterRunsInALockedDownNamespace(t *testing.T) {
 	t.Parallel()
 	ns := namespace(t)
 	quota := &corev1.ResourceQuota{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "no-pods"},
-		Spec:       corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: *resourceQuantity(t, "0")}},
+		Namespace: ns, Name: "no-pods",
+		Spec: corev1.ResourceQuotaSpec{Hard: corev1.ResourceList{corev1.ResourcePods: *resourceQuantity(t, "0")}},
 	}
 	must(t, env.Create(t.Context(), quota))
-	must(t, env.Create(t.Context(), &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "deny-ingress"}}))
+	must(t, env.Create(t.Context(), &networkingv1.NetworkPolicy{Namespace: ns, Name: "deny-ingress"}))
 	c := manifest(t, ns, "two_instances")
 	c.Spec.PodTemplate = &mysqlv1.PodTemplateSpec{Spec: &runtime.RawExtension{Raw: fmt.Appendf(nil,
 		`{"containers":[{"name":"shipper","image":%q,"command":["sh","-c","trap exit TERM; sleep infinity & wait"]}]}`, env.Image())}}
@@ -94,7 +94,7 @@ func TestClusterRunsInALockedDownNamespace(t *testing.T) {
 func checkOnlyClientsConnect(t *testing.T, a app) {
 	t.Helper()
 	label := func(value string) {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: a.Namespace, Name: a.Pod}}
+		pod := &corev1.Pod{Namespace: a.Namespace, Name: a.Pod}
 		patch := fmt.Appendf(nil, `{"metadata":{"labels":{"access":%q}}}`, value)
 		must(t, env.Patch(t.Context(), pod, client.RawPatch("application/merge-patch+json", patch)))
 	}

@@ -34,7 +34,7 @@ import (
 func TestOLMBundles(t *testing.T) {
 	newest := version.Releases()[0]
 	before := newest.Replaces[0].From
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: naming.OperatorNamespace}}
+	ns := &corev1.Namespace{Name: naming.OperatorNamespace}
 	must(t, client.IgnoreAlreadyExists(env.Create(t.Context(), ns)))
 	explain(t)
 	environment := registries(t)

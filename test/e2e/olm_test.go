@@ -232,7 +232,7 @@ func plain(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 // clusterCRD returns a reference to the MySQLCluster CRD.
 func clusterCRD() *metav1.PartialObjectMetadata {
 	return &metav1.PartialObjectMetadata{
-		TypeMeta: metav1.TypeMeta{APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition"}, ObjectMeta: metav1.ObjectMeta{Name: naming.ClusterCRD},
+		APIVersion: "apiextensions.k8s.io/v1", Kind: "CustomResourceDefinition", Name: naming.ClusterCRD,
 	}
 }
 
@@ -279,7 +279,7 @@ func newManager(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 
 // flat returns a v1alpha1 reference to the cluster.
 func flat(c *mysqlv1.MySQLCluster) *mysqlv1alpha1.MySQLCluster {
-	return &mysqlv1alpha1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name}}
+	return &mysqlv1alpha1.MySQLCluster{Namespace: c.Namespace, Name: c.Name}
 }
 
 func flatLabel() client.Patch {

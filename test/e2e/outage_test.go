@@ -231,8 +231,8 @@ func anOperator(t *testing.T, name string, change func(*corev1.PodSpec)) (end fu
 	d, err := operator(t.Context())
 	must(t, err)
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: d.Namespace, Name: name, Labels: d.Spec.Template.Labels},
-		Spec:       *d.Spec.Template.Spec.DeepCopy(),
+		Namespace: d.Namespace, Name: name, Labels: d.Spec.Template.Labels,
+		Spec: *d.Spec.Template.Spec.DeepCopy(),
 	}
 	change(&pod.Spec)
 	_, err = env.Run(t.Context(), pod)

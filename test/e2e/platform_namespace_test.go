@@ -142,7 +142,7 @@ func replaceNamespace(t *testing.T, name string, backUp namespaceBackup) {
 	patchVolumes := func(patch string) {
 		for _, claim := range claims.Items {
 			if claim.Labels["velero.io/exclude-from-backup"] == "" {
-				mergePatch(t, &corev1.PersistentVolume{ObjectMeta: metav1.ObjectMeta{Name: claim.Spec.VolumeName}}, patch)
+				mergePatch(t, &corev1.PersistentVolume{Name: claim.Spec.VolumeName}, patch)
 			}
 		}
 	}
@@ -155,7 +155,7 @@ func replaceNamespace(t *testing.T, name string, backUp namespaceBackup) {
 		// Without a change, the namespace controller waits for half of the pods' grace period.
 		poke := fmt.Appendf(nil, `{"metadata":{"annotations":{"example.com/poke":"%d"}}}`, time.Now().Unix()/5)
 		must(t, client.IgnoreNotFound(env.Patch(t.Context(), ns, client.RawPatch(client.Merge.Type(), poke))))
-		return env.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: ns.Labels}})
+		return env.Create(t.Context(), &corev1.Namespace{Name: name, Labels: ns.Labels})
 	})
 	patchVolumes(`{"spec":{"claimRef":{"uid":null,"resourceVersion":null}}}`)
 	restore()

@@ -53,7 +53,7 @@ func checkProfile(t *testing.T, c *mysqlv1.MySQLCluster) {
 
 func beginPlainBackup(t *testing.T, c *mysqlv1.MySQLCluster, path mysqlv1.StoragePath) *mysqlv1.MySQLBackup {
 	t.Helper()
-	b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "backup-"}}
+	b := &mysqlv1.MySQLBackup{Namespace: c.Namespace, GenerateName: "backup-"}
 	b.Spec.MySQLClusterRef.Name, b.Spec.BackupPath = c.Name, path
 	must(t, env.Create(t.Context(), b))
 	return b
@@ -79,7 +79,7 @@ func TestPlatformNamesAFailedBackupAndABlockedRestore(t *testing.T) {
 	})
 	must(t, env.Delete(t.Context(), failed)) // it would hold the restore back
 
-	policy := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "mysql-to-backup-pods"}}
+	policy := &networkingv1.NetworkPolicy{Namespace: c.Namespace, Name: "mysql-to-backup-pods"}
 	mergePatch(t, policy, `{"spec":{"podSelector":{"matchLabels":{"disabled":"true"}}}}`)
 	restore := beginRestore(t, c, nil)
 	eventually(t, backupTimeout, func() error {

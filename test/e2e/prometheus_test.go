@@ -86,12 +86,12 @@ func startPrometheus(t *testing.T, clusters ...*mysqlv1.MySQLCluster) *prometheu
 // metricsToken returns the token of a new ServiceAccount that may only read the operator's metrics.
 func metricsToken(t *testing.T, ns string) string {
 	t.Helper()
-	account := &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "prometheus"}}
+	account := &corev1.ServiceAccount{Namespace: ns, Name: "prometheus"}
 	must(t, env.Create(t.Context(), account))
 	binding := &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: ns + "-prometheus"},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "mysql-operator-metrics-reader"},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: ns, Name: account.Name}},
+		Name:     ns + "-prometheus",
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: "mysql-operator-metrics-reader"},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: ns, Name: account.Name}},
 	}
 	must(t, env.Create(t.Context(), binding))
 	t.Cleanup(func() { must(t, env.Delete(context.WithoutCancel(t.Context()), binding)) })

@@ -267,7 +267,7 @@ func TestRouterAutoscaler(t *testing.T) {
 	router.Replicas, router.MaxReplicas, router.TargetCPU = new(int32(1)), new(int32(2)), new(int32(300))
 	c, r := withRouter(t, "one_instance", router)
 	// By default, the autoscaler waits five minutes before it scales down.
-	mergePatch(t, &autoscalingv2.HorizontalPodAutoscaler{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.Router(c.Name)}},
+	mergePatch(t, &autoscalingv2.HorizontalPodAutoscaler{Namespace: c.Namespace, Name: naming.Router(c.Name)},
 		`{"spec":{"behavior":{"scaleDown":{"stabilizationWindowSeconds":0}}}}`)
 	hasRouters(t, c, 1, time.Minute)
 

@@ -44,7 +44,7 @@ func TestPodsStopSoonAfterNamespaceIsDeleted(t *testing.T) {
 	c := create(t, namespace(t), "two_instances")
 	ready(t, c, 5*time.Minute)
 	begin := time.Now()
-	must(t, env.Delete(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}))
+	must(t, env.Delete(t.Context(), &corev1.Namespace{Name: c.Namespace}))
 	eventually(t, time.Minute, func() error {
 		left, err := pods(t.Context(), c)
 		if err == nil && len(left) > 0 {

@@ -80,7 +80,7 @@ func scaleThroughSubresource(t *testing.T, c *mysqlv1.MySQLCluster, n int) *mysq
 func autoscaleTo(t *testing.T, c *mysqlv1.MySQLCluster, cpu string, n int) {
 	t.Helper()
 	hpa := &autoscalingv2.HorizontalPodAutoscaler{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: c.Name},
+		Namespace: c.Namespace, Name: c.Name,
 		Spec: autoscalingv2.HorizontalPodAutoscalerSpec{
 			ScaleTargetRef: autoscalingv2.CrossVersionObjectReference{APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster", Name: c.Name},
 			MinReplicas:    new(int32(1)), MaxReplicas: 3,
@@ -194,7 +194,7 @@ func deletionIsHeldBack(t *testing.T, c *mysqlv1.MySQLCluster) {
 	if err := env.Delete(t.Context(), c.DeepCopy()); !apierrors.IsForbidden(err) {
 		t.Fatalf("deleting the cluster returned %v, want a refusal", err)
 	}
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}
+	ns := &corev1.Namespace{Name: c.Namespace}
 	must(t, env.Delete(t.Context(), ns))
 	eventually(t, scalingTimeout, func() error {
 		if err := env.Get(t.Context(), client.ObjectKeyFromObject(ns), ns); err != nil {

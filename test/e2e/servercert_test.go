@@ -35,8 +35,8 @@ func TestServerCertificateFromSecret(t *testing.T) {
 	issuer := other.Intermediate(t, "issuer")
 	first, second := one.Issue(t, host), issuer.Issue(t, host)
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "server", Labels: map[string]string{naming.LabelCluster: c.Name}},
-		Data:       map[string][]byte{"tls.crt": slices.Concat(first.CertPEM, one.CertPEM), "tls.key": first.KeyPEM},
+		Namespace: c.Namespace, Name: "server", Labels: map[string]string{naming.LabelCluster: c.Name},
+		Data: map[string][]byte{"tls.crt": slices.Concat(first.CertPEM, one.CertPEM), "tls.key": first.KeyPEM},
 	}
 	must(t, env.Create(t.Context(), secret))
 
@@ -56,7 +56,7 @@ func TestServerCertificateFromSecret(t *testing.T) {
 	primaryKilled(t, read(t, c), a)
 	must(t, a.verifies(t, other))
 	for _, method := range []mysqlv1.BackupMethod{mysqlv1.BackupPhysical, mysqlv1.BackupLogical} {
-		b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "backup-"}}
+		b := &mysqlv1.MySQLBackup{Namespace: c.Namespace, GenerateName: "backup-"}
 		b.Spec.MySQLClusterRef.Name, b.Spec.Method = c.Name, method
 		must(t, env.Create(t.Context(), b))
 		finishes(t, b, mysqlv1.OperationCompleted, "")
@@ -131,7 +131,7 @@ func (a app) awaitVerifying(t *testing.T, c *mysqlv1.MySQLCluster, done func() e
 			annotated = time.Now()
 			a.write(t, "SELECT 1")
 			for _, instance := range read(t, c).Status.Instances {
-				pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: instance.Name}}
+				pod := &corev1.Pod{Namespace: c.Namespace, Name: instance.Name}
 				mergePatch(t, pod, fmt.Sprintf(`{"metadata":{"annotations":{"example.com/sync":"%d"}}}`, annotated.Unix()))
 			}
 		}

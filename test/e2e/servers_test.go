@@ -502,7 +502,7 @@ func cordon(t *testing.T, name string) (end func()) {
 	t.Helper()
 	ctx := context.WithoutCancel(t.Context())
 	set := func(patch string) {
-		node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: name}}
+		node := &corev1.Node{Name: name}
 		must(t, env.Patch(ctx, node, client.RawPatch("application/merge-patch+json", []byte(patch))))
 	}
 	set(`{"spec":{"unschedulable":true}}`)

@@ -43,7 +43,7 @@ func declareTenant(t *testing.T, c *mysqlv1.MySQLCluster, ns, database string) {
 	}}))
 	for i := range usersPerTenant {
 		must(t, env.Create(t.Context(), &mysqlv1.MySQLUser{
-			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: fmt.Sprint("user-", i)},
+			Namespace: ns, Name: fmt.Sprint("user-", i),
 			Spec: mysqlv1.MySQLUserSpec{
 				MySQLClusterRef: ref, Name: fmt.Sprint(strings.ToLower(database), "_", i),
 				Grants: []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"ALL"}, Database: mysqlv1.DatabaseName(database)}},
@@ -56,7 +56,7 @@ func awaitTenants(t *testing.T, namespaces []*corev1.Namespace) {
 	t.Helper()
 	began := time.Now()
 	for _, ns := range namespaces {
-		database := &mysqlv1.MySQLDatabase{ObjectMeta: metav1.ObjectMeta{Namespace: ns.Name, Name: "data"}}
+		database := &mysqlv1.MySQLDatabase{Namespace: ns.Name, Name: "data"}
 		awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
 		eventually(t, time.Minute, func() error {
 			users := &mysqlv1.MySQLUserList{}

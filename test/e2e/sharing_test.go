@@ -33,7 +33,7 @@ func givenARemoteUser(t *testing.T, c *mysqlv1.MySQLCluster, ns, name string, gr
 	t.Helper()
 	const options = "[client]\nuser={{ .username }}\npassword={{ .password }}\nssl-ca=/app/ca.crt\nssl-mode=VERIFY_IDENTITY\nhost="
 	user := &mysqlv1.MySQLUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
+		Namespace: ns, Name: name,
 		Spec: mysqlv1.MySQLUserSpec{
 			MySQLClusterRef: mysqlv1.ClusterReference{Namespace: c.Namespace, Name: c.Name}, Grants: []mysqlv1.Grant{grant},
 			SecretTemplate: &mysqlv1.SecretTemplate{Data: map[string]string{"rw.cnf": options + "{{ .host }}\n", "ro.cnf": options + "{{ .readHost }}\n"}},
@@ -42,8 +42,8 @@ func givenARemoteUser(t *testing.T, c *mysqlv1.MySQLCluster, ns, name string, gr
 	must(t, env.Create(t.Context(), user))
 	if grant.Database != "" {
 		must(t, env.Create(t.Context(), &mysqlv1.MySQLDatabase{
-			ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name},
-			Spec:       mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: user.Spec.MySQLClusterRef, Name: grant.Database},
+			Namespace: ns, Name: name,
+			Spec: mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: user.Spec.MySQLClusterRef, Name: grant.Database},
 		}))
 	}
 	awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
@@ -69,7 +69,7 @@ func (r remote) retry(t *testing.T, service, statements string) {
 // allowTenant returns a new namespace that the cluster selects by a label. Only tenants pass its NetworkPolicy.
 func allowTenant(t *testing.T, c *mysqlv1.MySQLCluster, allowed ...mysqlv1.Grant) *corev1.Namespace {
 	t.Helper()
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: namespace(t)}}
+	ns := &corev1.Namespace{Name: namespace(t)}
 	mergePatch(t, ns, `{"metadata":{"labels":{"mysql-tenant":"`+ns.Name+`"}}}`)
 	selector := &metav1.LabelSelector{MatchLabels: map[string]string{"mysql-tenant": ns.Name}}
 	c.Spec.AllowedNamespaces = append(c.Spec.AllowedNamespaces, mysqlv1.AllowedNamespaces{Selector: selector, AllowedGrants: allowed})
@@ -103,7 +103,7 @@ func checkSharing(t *testing.T, c *mysqlv1.MySQLCluster) {
 	if _, err := team.query(t.Context(), "rw", "USE app"); err == nil || !strings.Contains(err.Error(), "ERROR 1044") {
 		t.Errorf("using the cluster's own database: got %v, want error 1044", err)
 	}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretApp(c.Name)}}
+	secret := &corev1.Secret{Namespace: c.Namespace, Name: naming.SecretApp(c.Name)}
 	mergePatch(t, secret, `{"stringData":{"password":"changed"}}`)
 	eventually(t, time.Minute, func() error {
 		err := env.Get(t.Context(), client.ObjectKeyFromObject(secret), secret)

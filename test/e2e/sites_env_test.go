@@ -64,7 +64,7 @@ func pairOf(t *testing.T, east, west *testSite) *sitePair {
 			Group: "orders", Self: s.name, Primary: mysqlv1.SiteTerm{Site: "east", Term: 1}, Peers: []mysqlv1.SitePeer{{Name: s.other.name, Stream: stream}},
 		}
 		must(t, s.Create(t.Context(), &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, Name: "link"},
+			Namespace: s.c.Namespace, Name: "link",
 			StringData: map[string]string{naming.KeyLink: strings.Repeat("0123", 8), naming.KeyAppPassword: sitePassword},
 		}))
 		s.logChanges(t)
@@ -108,8 +108,8 @@ func (p *sitePair) startEast(t *testing.T) {
 	secret := &corev1.Secret{}
 	must(t, env.Get(t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: naming.SecretApp(c.Name)}, secret))
 	must(t, p.west.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: p.west.c.Namespace, Name: secret.Name, Labels: map[string]string{naming.LabelCluster: c.Name}},
-		Data:       map[string][]byte{naming.KeyAppPassword: secret.Data[naming.KeyAppPassword]},
+		Namespace: p.west.c.Namespace, Name: secret.Name, Labels: map[string]string{naming.LabelCluster: c.Name},
+		Data: map[string][]byte{naming.KeyAppPassword: secret.Data[naming.KeyAppPassword]},
 	}))
 }
 

@@ -12,7 +12,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -109,7 +108,7 @@ func TestSitesOnTwoKubernetesClusters(t *testing.T) {
 	second, err := framework.Connect()
 	must(t, err)
 	c := manifest(t, namespace(t), "one_instance")
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: c.Namespace}}
+	ns := &corev1.Namespace{Name: c.Namespace}
 	must(t, second.Create(t.Context(), ns))
 	t.Cleanup(func() { must(t, second.DeleteNamespace(context.WithoutCancel(t.Context()), ns)) })
 	p := pairOf(t, &testSite{Kubernetes: env, c: c}, &testSite{Kubernetes: second, c: c.DeepCopy()}).startThroughRelays(t, regionLatency)

@@ -47,8 +47,8 @@ func (p *sitePair) link(t *testing.T, kubectl plugin) {
 
 func (s *testSite) addUser(t *testing.T) *mysqlv1.MySQLUser {
 	t.Helper()
-	user := &mysqlv1.MySQLUser{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, Name: "reports"}, Spec: mysqlv1.MySQLUserSpec{
-		MySQLClusterRef: mysqlv1.ClusterReference{Name: s.c.Name}, PasswordSecretRef: &mysqlv1.SecretKeyReference{ObjectReference: mysqlv1.ObjectReference{Name: "link"}},
+	user := &mysqlv1.MySQLUser{Namespace: s.c.Namespace, Name: "reports", Spec: mysqlv1.MySQLUserSpec{
+		MySQLClusterRef: mysqlv1.ClusterReference{Name: s.c.Name}, PasswordSecretRef: &mysqlv1.SecretKeyReference{Name: "link"},
 		Grants: []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT"}, Database: "app"}},
 	}}
 	must(t, s.Create(t.Context(), user))
@@ -137,7 +137,7 @@ func TestSitesBesideOtherOperations(t *testing.T) {
 	finishes(t, beginRestore(t, p.east.c, &mysqlv1.RecoveryTarget{BeforeGTID: mistake}), mysqlv1.OperationCompleted, "")
 	p.west.reports(t, mysqlv1.ReasonSiteDiverged, "rebuild")
 	changeSpec(t, p.east.c, func(s *mysqlv1.MySQLClusterSpec) { s.Sites = nil })
-	awaitRemoval(t, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: p.east.c.Namespace, Name: naming.ServiceSource(p.east.c.Name)}})
+	awaitRemoval(t, &corev1.Service{Namespace: p.east.c.Namespace, Name: naming.ServiceSource(p.east.c.Name)})
 	p.east.sql(t, "INSERT INTO app.notes VALUES ('alone')")
 	p.west.answers(t, "SELECT @@super_read_only, ("+allNotes+")", "1\tlater,mistake")
 }
@@ -183,7 +183,7 @@ func TestSitesRefuseAWrongPeer(t *testing.T) {
 			s.answers(t, "SELECT @@read_only, COUNT(*) FROM information_schema.TABLES WHERE TABLE_SCHEMA = 'app'", "0\t1")
 		}
 		changeSpec(t, p.west.c, func(s *mysqlv1.MySQLClusterSpec) { s.Sites = nil })
-		awaitRemoval(t, &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: p.west.c.Namespace, Name: naming.ServiceSource(p.west.c.Name)}})
+		awaitRemoval(t, &corev1.Service{Namespace: p.west.c.Namespace, Name: naming.ServiceSource(p.west.c.Name)})
 	}
 }
 

@@ -41,7 +41,7 @@ func snapshottable(t *testing.T, ns, name string) (*mysqlv1.MySQLCluster, string
 
 func beginSnapshot(t *testing.T, c *mysqlv1.MySQLCluster, class string) *mysqlv1.MySQLBackup {
 	t.Helper()
-	b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "snapshot-"}}
+	b := &mysqlv1.MySQLBackup{Namespace: c.Namespace, GenerateName: "snapshot-"}
 	b.Spec = mysqlv1.MySQLBackupSpec{
 		MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Method: mysqlv1.BackupVolumeSnapshot, VolumeSnapshotClassName: class,
 		DeletionPolicy: mysqlv1.BackupDelete,

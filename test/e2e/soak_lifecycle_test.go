@@ -182,7 +182,7 @@ func (s *lifecycleSoak) choices() []lifecycleOperation {
 		// A lower size replaces the volumes.
 		{"volume size", patch(`{"storage":{"size":"%dMi"}}`, func() any { return 2048 + 128*s.random.IntN(4) })},
 		{"backup", func(t *testing.T) {
-			backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, GenerateName: "requested-"}}
+			backup := &mysqlv1.MySQLBackup{Namespace: s.c.Namespace, GenerateName: "requested-"}
 			backup.Spec.MySQLClusterRef.Name = s.c.Name
 			must(t, env.Create(t.Context(), backup))
 		}},
@@ -195,7 +195,7 @@ func (s *lifecycleSoak) choices() []lifecycleOperation {
 func (s *lifecycleSoak) changePassword(t *testing.T) {
 	t.Helper()
 	s.password = "password-" + strconv.Itoa(s.operations)
-	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: s.c.Namespace, Name: naming.SecretGeneratedPassword(s.shop.user.Name)}}
+	source := &corev1.Secret{Namespace: s.c.Namespace, Name: naming.SecretGeneratedPassword(s.shop.user.Name)}
 	mergePatch(t, source, `{"stringData":{"password":"`+s.password+`"}}`)
 }
 

@@ -50,7 +50,7 @@ func disruptions() []disruption {
 			return env.DeleteByForce(ctx, c.Namespace, instance)
 		}},
 		{"pod deleted", 1, true, false, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
-			return env.Delete(ctx, &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: instance}})
+			return env.Delete(ctx, &corev1.Pod{Namespace: c.Namespace, Name: instance})
 		}},
 		{"operator and mysqld killed", 1, true, true, func(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
 			leader, err := env.Leader(ctx)

@@ -12,7 +12,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -23,7 +22,7 @@ import (
 func beginTableRestore(t *testing.T, c *mysqlv1.MySQLCluster, at string, object mysqlv1.RestoreObject) *mysqlv1.MySQLTableRestore {
 	t.Helper()
 	restore := &mysqlv1.MySQLTableRestore{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, GenerateName: "tables-"},
+		Namespace: c.Namespace, GenerateName: "tables-",
 		Spec: mysqlv1.MySQLTableRestoreSpec{
 			MySQLClusterRef: mysqlv1.ClusterReference{Name: c.Name}, Objects: []mysqlv1.RestoreObject{object},
 			Target: &mysqlv1.RecoveryTarget{Time: at},

@@ -16,7 +16,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/rand"
 )
 
@@ -53,7 +52,7 @@ func TestTutorial(t *testing.T) {
 
 // tutorialNamespace returns a name for the namespace that the page creates and deletes, and cleans up after a failure.
 func tutorialNamespace(t *testing.T) string {
-	ns := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: "e2e-" + rand.String(5)}}
+	ns := &corev1.Namespace{Name: "e2e-" + rand.String(5)}
 	t.Cleanup(func() {
 		if t.Failed() {
 			ctx := context.WithoutCancel(t.Context())

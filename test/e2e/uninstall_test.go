@@ -171,9 +171,9 @@ func TestUninstallKeepsVolumesAndBackups(t *testing.T) {
 	before := durableObjects(t, c)
 
 	// The automatic backup exists too, so this one is not protected as the last full backup.
-	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: "dependent", OwnerReferences: []metav1.OwnerReference{
+	backup := &mysqlv1.MySQLBackup{Namespace: ns, Name: "dependent", OwnerReferences: []metav1.OwnerReference{
 		{APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster", Name: c.Name, UID: c.UID},
-	}}}
+	}}
 	backup.Spec.MySQLClusterRef.Name, backup.Spec.DeletionPolicy = c.Name, mysqlv1.BackupDelete
 	must(t, env.Create(t.Context(), backup))
 	finishes(t, backup, mysqlv1.OperationCompleted, "")
@@ -225,8 +225,10 @@ func TestUninstallKeepsVolumesAndBackups(t *testing.T) {
 	operate()
 	reinstall("an operator started while the CRD was terminating")
 
-	from := mysqlv1.RecoverySpec{StoragePath: backup.Status.BackupPath, SourceCluster: c.Name, SnapshotID: backup.Status.SnapshotID}
-	from.EncryptionSecretRef = wanted.Spec.Backup.EncryptionSecretRef
+	from := mysqlv1.RecoverySpec{
+		StoragePath: backup.Status.BackupPath, SourceCluster: c.Name, SnapshotID: backup.Status.SnapshotID,
+		EncryptionSecretRef: wanted.Spec.Backup.EncryptionSecretRef,
+	}
 	restored := ready(t, beginRecovery(t, ns, "restored", from), backupTimeout)
 	if got := mustLocal(t, ns, naming.Instance(restored.Name, 0), rows); got != "1,2" {
 		t.Errorf("the backup has the rows %q", got)

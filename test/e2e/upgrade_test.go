@@ -136,7 +136,7 @@ func TestUpgradeFrom80To97(t *testing.T) {
 	must(t, yaml.Unmarshal(text, &flat.Object))
 	flat.SetNamespace(namespace(t))
 	must(t, env.Create(t.Context(), flat))
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: flat.GetNamespace(), Name: flat.GetName()}}
+	c := &mysqlv1.MySQLCluster{Namespace: flat.GetNamespace(), Name: flat.GetName()}
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBackedUp, metav1.ConditionTrue, ""})
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
 	c = ready(t, c, upgradeTimeout)

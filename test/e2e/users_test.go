@@ -14,7 +14,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -33,11 +32,11 @@ func givenAUser(t *testing.T, c *mysqlv1.MySQLCluster) tenant {
 	t.Helper()
 	ref := mysqlv1.ClusterReference{Name: c.Name}
 	database := &mysqlv1.MySQLDatabase{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "shop"},
-		Spec:       mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: ref, Name: "shop_eu", Collation: "utf8mb4_bin"},
+		Namespace: c.Namespace, Name: "shop",
+		Spec: mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: ref, Name: "shop_eu", Collation: "utf8mb4_bin"},
 	}
 	user := &mysqlv1.MySQLUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "shop-api"},
+		Namespace: c.Namespace, Name: "shop-api",
 		Spec: mysqlv1.MySQLUserSpec{
 			MySQLClusterRef: ref, Grants: []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"ALL"}, Database: "shop_eu"}},
 		},
@@ -94,8 +93,8 @@ func TestCoreUserAndDatabase(t *testing.T) {
 	}
 	isDenied("CREATE DATABASE shopXeu", "ERROR 1044")
 	owner := &mysqlv1.MySQLUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "app"},
-		Spec:       mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
+		Namespace: c.Namespace, Name: "app",
+		Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
 	}
 	if err := env.Create(t.Context(), owner); !apierrors.IsInvalid(err) {
 		t.Errorf("creating a MySQLUser for the application's account: got %v, want a refusal", err)
@@ -158,7 +157,7 @@ func changePasswordUnderLogins(t *testing.T, shop tenant) {
 		_, err := shop.execute(t.Context(), "test", "-e", "/tmp/logged-in")
 		return err
 	})
-	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: naming.SecretGeneratedPassword(shop.user.Name)}}
+	source := &corev1.Secret{Namespace: ns, Name: naming.SecretGeneratedPassword(shop.user.Name)}
 	mergePatch(t, source, `{"stringData":{"password":"`+password+`"}}`)
 	must(t, <-done)
 }
@@ -171,13 +170,13 @@ func TestUserConvergesAfterRestore(t *testing.T) {
 	c.Spec.Backup = &mysqlv1.BackupSpec{}
 	shop := givenAUser(t, backedUp(t, c))
 	leaver := &mysqlv1.MySQLUser{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "leaver"}, Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
+		Namespace: c.Namespace, Name: "leaver", Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
 	}
 	must(t, env.Create(t.Context(), leaver))
 	awaitSQLObject(t, leaver, &leaver.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
 	before := serverTime(t, shop.app)
 	deleteSQLObject(t, leaver)
-	source := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretGeneratedPassword(shop.user.Name)}}
+	source := &corev1.Secret{Namespace: c.Namespace, Name: naming.SecretGeneratedPassword(shop.user.Name)}
 	mergePatch(t, source, `{"stringData":{"password":"after"}}`)
 	logsIn := func() error {
 		_, err := shop.execute(t.Context(), "mysql", "--no-defaults", "--connect-timeout=5", "--ssl-mode=REQUIRED", "-u", shop.user.Name, "-pafter",

@@ -12,13 +12,13 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime/serializer"
 	"k8s.io/apimachinery/pkg/runtime/serializer/protobuf"
-	"k8s.io/apimachinery/pkg/util/uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner/plannertest"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -39,7 +39,7 @@ type record struct {
 // It writes them to etcd directly, because a bootstrap of each cluster would take about 80 API requests.
 func (f *fleet) copyTemplate(size int) {
 	must(f.t, f.api.Create(f.t.Context(), &networkingv1.ServiceCIDR{
-		ObjectMeta: metav1.ObjectMeta{Name: "copies"}, Spec: networkingv1.ServiceCIDRSpec{CIDRs: []string{copiedServices}},
+		Name: "copies", Spec: networkingv1.ServiceCIDRSpec{CIDRs: []string{copiedServices}},
 	}))
 	records, uids := f.readTemplate()
 	secret := f.secret(naming.SecretCA(clusterName))
@@ -93,7 +93,7 @@ func renamer(n int, uids []string) *strings.Replacer {
 		pairs = append(pairs, nodeOf(0, i), nodeOf(n, i))
 	}
 	for _, uid := range uids {
-		pairs = append(pairs, uid, string(uuid.NewUUID()))
+		pairs = append(pairs, uid, uuid.NewV4().String())
 	}
 	return strings.NewReplacer(pairs...)
 }

@@ -35,12 +35,12 @@ const (
 func (f *fleet) bootstrapTemplate() {
 	t, ctx := f.t, f.t.Context()
 	for n := range nodes {
-		must(t, f.api.Create(ctx, &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: nodeOf(0, n)}}))
+		must(t, f.api.Create(ctx, &corev1.Node{Name: nodeOf(0, n)}))
 	}
 	key := clusterKey(0)
-	must(t, f.api.Create(ctx, &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: key.Namespace}}))
+	must(t, f.api.Create(ctx, &corev1.Namespace{Name: key.Namespace}))
 	object := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name},
+		Namespace: key.Namespace, Name: key.Name,
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas: new(int32(replicas)), Version: mysqlVersion,
 			Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi"), StorageClassName: new("fast")},
@@ -84,7 +84,7 @@ func (f *fleet) bootstrapTemplate() {
 // route does what the EndpointSlice controller does when an instance of cluster n has become the primary.
 func (f *fleet) route(n int, primary string) {
 	ordinal, _ := naming.Ordinal(clusterName, primary)
-	slice := &discoveryv1.EndpointSlice{ObjectMeta: metav1.ObjectMeta{Namespace: namespaceOf(n), Name: naming.ServiceRW(clusterName)}}
+	slice := &discoveryv1.EndpointSlice{Namespace: namespaceOf(n), Name: naming.ServiceRW(clusterName)}
 	_, err := controllerutil.CreateOrUpdate(f.t.Context(), f.api, slice, func() error {
 		slice.Labels = map[string]string{naming.LabelCluster: clusterName, discoveryv1.LabelServiceName: slice.Name}
 		slice.AddressType, slice.Endpoints = discoveryv1.AddressTypeIPv4, []discoveryv1.Endpoint{{Addresses: []string{podIP(n, ordinal)}}}
@@ -136,9 +136,10 @@ func (f *fleet) createPod(set *appsv1.StatefulSet, i int) {
 	pod.Labels[appsv1.PodIndexLabel] = strconv.Itoa(i)
 	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
 	pod.Spec.NodeName, pod.Spec.Hostname, pod.Spec.Subdomain = nodeOf(0, i), name, set.Spec.ServiceName
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: naming.VolumeData, VolumeSource: corev1.VolumeSource{
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
+		Name:                  naming.VolumeData,
 		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: naming.PVC(name)},
-	}})
+	})
 	must(f.t, f.api.Create(f.t.Context(), pod, kubeManagers))
 	before := pod.DeepCopy()
 	pod.Status = runningStatus(pod, podIP(0, i))

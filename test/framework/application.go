@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -16,7 +15,7 @@ import (
 func (k *Kubernetes) Application(namespace, name, secret string) *corev1.Pod {
 	no, yes, uid := false, true, int64(1234)
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
+		Namespace: namespace, Name: name,
 		Spec: corev1.PodSpec{
 			AutomountServiceAccountToken:  &no,
 			TerminationGracePeriodSeconds: new(int64),
@@ -30,9 +29,10 @@ func (k *Kubernetes) Application(namespace, name, secret string) *corev1.Pod {
 				},
 				VolumeMounts: []corev1.VolumeMount{{Name: "app", MountPath: "/app"}},
 			}},
-			Volumes: []corev1.Volume{{Name: "app", VolumeSource: corev1.VolumeSource{
+			Volumes: []corev1.Volume{{
+				Name:   "app",
 				Secret: &corev1.SecretVolumeSource{SecretName: secret},
-			}}},
+			}},
 		},
 	}
 }

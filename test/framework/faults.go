@@ -14,7 +14,6 @@ import (
 	"golang.org/x/sync/errgroup"
 	coordinationv1 "k8s.io/api/coordination/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -68,7 +67,7 @@ func (k *Kubernetes) KillInstances(ctx context.Context, namespace string, instan
 // is enough for a switchover.
 func (k *Kubernetes) DeleteByForce(ctx context.Context, namespace string, pods ...string) error {
 	for _, name := range pods {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+		pod := &corev1.Pod{Namespace: namespace, Name: name}
 		if err := k.Delete(ctx, pod, client.GracePeriodSeconds(0)); err != nil {
 			return err
 		}

@@ -9,11 +9,11 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"uuid"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -75,7 +75,7 @@ func (k *Kubernetes) Promote(ctx context.Context, c *mysqlv1.MySQLCluster, insta
 
 // PromoteOnce is Promote without repeating a request that is refused.
 func (k *Kubernetes) PromoteOnce(ctx context.Context, c *mysqlv1.MySQLCluster, instance string) error {
-	id := string(uuid.NewUUID())
+	id := uuid.NewV4().String()
 	value, err := json.Marshal(mysqlv1.PromoteRequest{ID: id, Object: string(c.UID), Instance: instance})
 	if err != nil {
 		return fmt.Errorf("write request: %w", err)
@@ -147,7 +147,7 @@ func (k *Kubernetes) Destroy(ctx context.Context, namespace string, instances ..
 func (k *Kubernetes) wipe(ctx context.Context, namespace string, instances []string, how ...client.DeleteOption) error {
 	claims := make([]*corev1.PersistentVolumeClaim, 0, len(instances))
 	for _, instance := range instances {
-		pvc := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: naming.PVC(instance)}}
+		pvc := &corev1.PersistentVolumeClaim{Namespace: namespace, Name: naming.PVC(instance)}
 		if err := k.Get(ctx, client.ObjectKeyFromObject(pvc), pvc); err != nil {
 			return err
 		}
@@ -157,7 +157,7 @@ func (k *Kubernetes) wipe(ctx context.Context, namespace string, instances []str
 		claims = append(claims, pvc)
 	}
 	for _, instance := range instances {
-		pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: instance}}
+		pod := &corev1.Pod{Namespace: namespace, Name: instance}
 		if err := k.Delete(ctx, pod, how...); client.IgnoreNotFound(err) != nil {
 			return err
 		}

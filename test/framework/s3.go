@@ -15,7 +15,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	discoveryv1 "k8s.io/api/discovery/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/util/intstr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
@@ -60,8 +59,8 @@ func (k *Kubernetes) StartS3(ctx context.Context, namespace string, buckets ...s
 	}
 	pod := s.pod(image)
 	service := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: s3Name},
-		Spec:       corev1.ServiceSpec{Selector: pod.Labels, Ports: []corev1.ServicePort{{Name: "s3", Port: s3Port}}},
+		Namespace: namespace, Name: s3Name,
+		Spec: corev1.ServiceSpec{Selector: pod.Labels, Ports: []corev1.ServicePort{{Name: "s3", Port: s3Port}}},
 	}
 	if err := k.Create(ctx, service); err != nil {
 		return nil, fmt.Errorf("create Service of the S3 server: %w", err)
@@ -94,7 +93,7 @@ func (*S3) Path(bucket, key string) string { return path.Join(s3Root, bucket, ke
 // WriteSecret creates the Secret S3Secret, with the server's credentials, endpoint and region, in a namespace.
 func (s *S3) WriteSecret(ctx context.Context, namespace string) error {
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: S3Secret},
+		Namespace: namespace, Name: S3Secret,
 		StringData: map[string]string{
 			"AWS_ACCESS_KEY_ID":     s.AccessKey,
 			"AWS_SECRET_ACCESS_KEY": s.SecretKey,
@@ -139,7 +138,7 @@ func (s *S3) pod(image string) *corev1.Pod {
 			{Name: "ROOT_SECRET_ACCESS_KEY", Value: s.SecretKey},
 		},
 		ReadinessProbe: &corev1.Probe{
-			ProbeHandler:  corev1.ProbeHandler{TCPSocket: &corev1.TCPSocketAction{Port: intstr.FromInt32(s3Port)}},
+			TCPSocket:     &corev1.TCPSocketAction{Port: intstr.FromInt32(s3Port)},
 			PeriodSeconds: 1, FailureThreshold: 30,
 		},
 		SecurityContext: restricted, VolumeMounts: mounts,
@@ -149,9 +148,7 @@ func (s *S3) pod(image string) *corev1.Pod {
 		SecurityContext: restricted, VolumeMounts: mounts,
 	}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: s.Shell.Namespace, Name: s3Name, Labels: map[string]string{"app.kubernetes.io/name": "s3-test-server"},
-		},
+		Namespace: s.Shell.Namespace, Name: s3Name, Labels: map[string]string{"app.kubernetes.io/name": "s3-test-server"},
 		Spec: corev1.PodSpec{
 			AutomountServiceAccountToken:  new(false),
 			EnableServiceLinks:            new(false),
@@ -162,7 +159,7 @@ func (s *S3) pod(image string) *corev1.Pod {
 			},
 			Containers: []corev1.Container{server, shell},
 			Volumes: []corev1.Volume{
-				{Name: "data", VolumeSource: corev1.VolumeSource{EmptyDir: &corev1.EmptyDirVolumeSource{}}},
+				{Name: "data", EmptyDir: &corev1.EmptyDirVolumeSource{}},
 			},
 		},
 	}

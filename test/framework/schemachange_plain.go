@@ -12,7 +12,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -28,10 +27,10 @@ func (k *Kubernetes) StartPlainSchemaChange(ctx context.Context, primary Contain
 	if err != nil {
 		return nil, err
 	}
-	service := &corev1.Service{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: primary.Pod + "-rw"}, Spec: corev1.ServiceSpec{
+	service := &corev1.Service{Namespace: ns, Name: primary.Pod + "-rw", Spec: corev1.ServiceSpec{
 		Selector: map[string]string{appsv1.StatefulSetPodNameLabel: primary.Pod}, Ports: []corev1.ServicePort{{Port: naming.PortMySQL}},
 	}}
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: job.Name}, Data: app.Data, StringData: map[string]string{"ca.crt": "unused"}}
+	secret := &corev1.Secret{Namespace: ns, Name: job.Name, Data: app.Data, StringData: map[string]string{"ca.crt": "unused"}}
 	config.Data["client.cnf"] = "[client]\nssl-verify-server-cert=0\n"
 	config.Data["plugin.pl"] = strings.Replace(config.Data["plugin.pl"], `s/-rw\./-pods./r`, `s/-\d-rw\././r`, 1) // the headless Service
 	values := map[string]string{

@@ -1,6 +1,6 @@
 module github.com/keelson-dev/mysql-operator/tools/gotestsum
 
-go 1.26.8
+go 1.27.5
 
 tool gotest.tools/gotestsum
 

@@ -1,6 +1,6 @@
 module github.com/keelson-dev/mysql-operator/tools/kube-score
 
-go 1.26.8
+go 1.27.5
 
 tool github.com/zegl/kube-score/cmd/kube-score
 

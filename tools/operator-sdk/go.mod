@@ -1,6 +1,6 @@
 module github.com/keelson-dev/mysql-operator/tools/operator-sdk
 
-go 1.26.8
+go 1.27.5
 
 tool (
 	github.com/operator-framework/operator-sdk/cmd/operator-sdk

@@ -1,6 +1,6 @@
 module github.com/keelson-dev/mysql-operator/tools/protoc-gen-go-grpc
 
-go 1.26.8
+go 1.27.5
 
 tool google.golang.org/grpc/cmd/protoc-gen-go-grpc
 

@@ -1,6 +1,6 @@
 module github.com/keelson-dev/mysql-operator/tools/protoc-gen-go
 
-go 1.26.8
+go 1.27.5
 
 tool google.golang.org/protobuf/cmd/protoc-gen-go
 

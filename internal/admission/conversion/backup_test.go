@@ -20,7 +20,7 @@ func TestBackupConversionAppliesFlatChanges(t *testing.T) {
 	full := func(schedule string) *mysqlv1.BackupSpec {
 		return &mysqlv1.BackupSpec{
 			Schedule: schedule, TimeZone: "Europe/Berlin",
-			StorageAccess: mysqlv1.StorageAccess{EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"}},
+			EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"},
 		}
 	}
 	for name, c := range map[string]struct {

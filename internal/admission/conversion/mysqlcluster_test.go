@@ -26,10 +26,8 @@ import (
 // fullCluster returns a cluster with many v1-only fields.
 func fullCluster() *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: "shop", Namespace: "prod", UID: "u-1", ResourceVersion: "7",
-			Annotations: map[string]string{"team": "orders", naming.AnnotationV1Alpha1Backup: `{"retentionDays":7,"schedule":"0 2 * * *"}`},
-		},
+		Name: "shop", Namespace: "prod", UID: "u-1", ResourceVersion: "7",
+		Annotations: map[string]string{"team": "orders", naming.AnnotationV1Alpha1Backup: `{"retentionDays":7,"schedule":"0 2 * * *"}`},
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas:       new(int32(3)),
 			Version:        "9.7.4",
@@ -237,7 +235,7 @@ func TestV1alpha1WriteKeepsV1Fields(t *testing.T) {
 // the annotation holds the bare spec, so using it would drop the StorageClass.
 func TestBareManifestThatAWebhookChanged(t *testing.T) {
 	stored := toFlat(t, fullCluster())
-	sent := &mysqlv1alpha1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "shop", Namespace: "prod"}, Spec: *stored.Spec.DeepCopy()}
+	sent := &mysqlv1alpha1.MySQLCluster{Name: "shop", Namespace: "prod", Spec: *stored.Spec.DeepCopy()}
 	seen := fromFlat(t, sent)
 	metav1.SetMetaDataAnnotation(&seen.ObjectMeta, "added-by", "a webhook")
 	changed := toFlat(t, seen)

@@ -146,10 +146,10 @@ func TestValidateScheduleReportsInvalidFields(t *testing.T) {
 		`schedule: "61 * * * *", timeZone: Local`:         "schedule timeZone",
 		`mysqlClusterRef: {name: shop, namespace: other}`: "mysqlClusterRef.namespace",
 		`databaseHost: "db:3306", databaseUser: "root\n"`: "databaseHost databaseUser",
-		`s3Bucket: abc/x`:                                 "s3Bucket",
-		`s3Bucket: ABC`:                                   "s3Bucket",
-		`s3Bucket: abc, s3Prefix: ../x`:                   "s3Prefix",
-		`backupPath: abc`:                                 "backupPath",
+		`s3Bucket: abc/x`:               "s3Bucket",
+		`s3Bucket: ABC`:                 "s3Bucket",
+		`s3Bucket: abc, s3Prefix: ../x`: "s3Prefix",
+		`backupPath: abc`:               "backupPath",
 	})
 }
 

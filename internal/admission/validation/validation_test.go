@@ -26,7 +26,7 @@ import (
 // valid returns a valid cluster.
 func valid() *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db"},
+		Namespace: "shop", Name: "db",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas:       new(int32(3)),
 			Version:        "9.7.4",
@@ -355,7 +355,7 @@ func TestMessagesMatchCELRules(t *testing.T) {
 
 // After an operator upgrade, a cluster that violates a newer rule must still be reconciled.
 func TestNewerRuleDoesNotBlockReconciliation(t *testing.T) {
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db"}, Spec: *calm()}
+	c := &mysqlv1.MySQLCluster{Name: "db", Spec: *calm()}
 	c.Spec.MySQL.Config = map[string]string{"log_error_verbosity": "1"}
 	if errs := ValidateCreate(c); len(errs) != 1 {
 		t.Errorf("ValidateCreate() = %v, want one error", errs)

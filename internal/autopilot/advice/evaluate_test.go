@@ -82,7 +82,7 @@ func TestSteadyFindingsChangeNothing(t *testing.T) {
 }
 
 func TestConditionAndGauge(t *testing.T) {
-	slow := []signals.Anomaly{{Query: signals.Query{Digest: "abc", Text: "SELECT ?"}}}
+	slow := []signals.Anomaly{{Digest: "abc", Text: "SELECT ?"}}
 	for _, tc := range []struct {
 		reports  []signals.Report
 		want     string
@@ -104,7 +104,7 @@ func TestConditionAndGauge(t *testing.T) {
 func TestKillIsRecordedOnceEvenInModeOff(t *testing.T) {
 	c, report := cluster(), signals.Report{Instance: "db-0", GuardStopped: true}
 	for i, gone := range []bool{true, false} {
-		report.Kills = append(report.Kills, signals.Kill{Offender: signals.Offender{Rule: signals.LongQuery, Connection: int64(i)}, Time: now, Gone: gone})
+		report.Kills = append(report.Kills, signals.Kill{Rule: signals.LongQuery, Connection: int64(i), Time: now, Gone: gone})
 	}
 	first := evaluate(c, report)
 	if k := first.Kills; len(k) != 2 || k[0].Result != mysqlv1.AutopilotKept || k[1].Result != mysqlv1.AutopilotFailed || !first.GuardStopped {

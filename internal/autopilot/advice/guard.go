@@ -33,10 +33,8 @@ func newKills(reports []signals.Report, history []mysqlv1.AutopilotRecord) (kill
 func recordOf(instance string, k signals.Kill) mysqlv1.AutopilotRecord {
 	at := metav1.NewTime(k.Time.Truncate(time.Second)) // as the API server stores it
 	r := mysqlv1.AutopilotRecord{
-		AutopilotChange: mysqlv1.AutopilotChange{
-			Job: mysqlv1.JobGuard, Reason: string(k.Rule), From: instance, StartTime: at,
-			Evidence: printable(evidenceOf(instance, k.Offender), maxText), Message: "The query was canceled",
-		},
+		Job: mysqlv1.JobGuard, Reason: string(k.Rule), From: instance, StartTime: at,
+		Evidence: printable(evidenceOf(instance, k.Offender), maxText), Message: "The query was canceled",
 		Result: mysqlv1.AutopilotKept, Time: at,
 	}
 	if k.Rule == signals.IdleTransaction {

@@ -166,10 +166,10 @@ func (w world) creation(t *testing.T, clients func(created bool) error) Creation
 	loader, err := tables.Open(config)
 	must(t, err)
 	t.Cleanup(func() { _ = loader.Close() })
-	primary := &undo.Primary{Target: tables.Target{DB: loader}, Close: func() {}}
+	primary := &undo.Primary{DB: loader, Close: func() {}}
 	step := func() error { return clients(w.visibility(t) != "") }
 	return Creation{
-		Indexes: task.Indexes{Create: &x, MaxBuildTime: time.Minute, RoomBytes: 1 << 30}, Instances: w.instances(),
+		Create: &x, MaxBuildTime: time.Minute, RoomBytes: 1 << 30, Instances: w.instances(),
 		Building: func() {},
 		Connect:  func(context.Context) (*undo.Primary, error) { return primary, nil },
 		Wait: func(_ context.Context, d time.Duration) error {

@@ -43,11 +43,9 @@ func growCPU(v *view) *Action {
 		return growBeforePeak(v)
 	}
 	return &Action{
-		Change: Change{
-			Job: CPU, Reason: HighCPUUse, From: size, To: max(scale(size, cpuStep(sum, request), 1), size+1),
-			Evidence: fmt.Sprintf("%s used %.0f%% of its CPU request of %.0fm for %s",
-				name, sum.CPU()/request*percentage, request*milli, v.policy.Window),
-		},
+		Job: CPU, Reason: HighCPUUse, From: size, To: max(scale(size, cpuStep(sum, request), 1), size+1),
+		Evidence: fmt.Sprintf("%s used %.0f%% of its CPU request of %.0fm for %s",
+			name, sum.CPU()/request*percentage, request*milli, v.policy.Window),
 		Before: Measurement{Instance: name, Traffic: sum.PerSecond(sum.Statements), Cost: sum.CPU() / request},
 	}
 }
@@ -62,11 +60,11 @@ func shrinkCPU(v *view) *Action {
 	}) {
 		return nil
 	}
-	return &Action{Change: Change{
+	return &Action{
 		Job: CPU, Reason: LowCPUUse, From: size, To: to,
 		Evidence: fmt.Sprintf("every instance used less than %.0f%% of its CPU request of %.0fm for %s",
 			lowCPU*percentage, request*milli, v.windows(lowCPUWindows)),
-	}}
+	}
 }
 
 func measureCPU(v *view, a *Action) outcome {

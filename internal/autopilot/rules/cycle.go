@@ -47,10 +47,10 @@ func growBeforePeak(v *view) *Action {
 		return nil
 	}
 	cores = max(cores, recurring(v, func(i *Instance) signals.Days { return i.Outlook.Later }))
-	return &Action{Change: Change{
+	return &Action{
 		Job: CPU, Reason: DailyPeak, From: size, To: scale(size, cores/targetCPU/request, 1),
 		Evidence: fmt.Sprintf("on %d of the last 7 days, an instance used at least %.0fm of CPU soon after this time", similarDays, cores*milli),
-	}}
+	}
 }
 
 // cpuStep returns the factor for a measured demand. At its limit a container cannot use more, and only the sessions

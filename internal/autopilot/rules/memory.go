@@ -51,11 +51,9 @@ func growMemory(v *view) *Action {
 		return nil
 	}
 	return &Action{
-		Change: Change{
-			Job: Memory, Reason: BufferPoolMisses, From: size, To: scale(size, growFactor, miB),
-			Evidence: fmt.Sprintf("the buffer pool of %s (%s) was full and missed %.1f%% of reads, %.0f per second, for %s",
-				name, Memory.Format(sum.PoolBytes), sum.MissRatio()*percentage, sum.PerSecond(sum.PoolMisses), v.policy.Window),
-		},
+		Job: Memory, Reason: BufferPoolMisses, From: size, To: scale(size, growFactor, miB),
+		Evidence: fmt.Sprintf("the buffer pool of %s (%s) was full and missed %.1f%% of reads, %.0f per second, for %s",
+			name, Memory.Format(sum.PoolBytes), sum.MissRatio()*percentage, sum.PerSecond(sum.PoolMisses), v.policy.Window),
 		Before: Measurement{Instance: name, Traffic: sum.PerSecond(sum.Statements), Cost: missesPerStatement(sum)},
 	}
 }
@@ -72,10 +70,10 @@ func shrinkMemory(v *view) *Action {
 		return tryPool(v)
 	}
 	size := v.value(Memory)
-	return &Action{Change: Change{
+	return &Action{
 		Job: Memory, Reason: BufferPoolUnused, From: size, To: scale(size, shrinkFactor, miB),
 		Evidence: fmt.Sprintf("half of every buffer pool was free for %s", v.windows(dayWindows)),
-	}}
+	}
 }
 
 // poolObstacle returns why more or less memory would not change the buffer pool at once, or "".
@@ -120,8 +118,8 @@ func afterOutOfMemory(v *view) *Action {
 	if killed == nil || size == 0 {
 		return nil
 	}
-	return &Action{Change: Change{
+	return &Action{
 		Job: Memory, Reason: OutOfMemory, From: size, To: scale(size, killFactor, miB),
 		Evidence: fmt.Sprintf("%s ran out of memory at %s", killed.Name, killed.OutOfMemoryAt.UTC().Format(time.RFC3339)),
-	}}
+	}
 }

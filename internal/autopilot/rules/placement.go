@@ -24,11 +24,9 @@ func movePrimary(v *view) *Action {
 	}
 	sum := signals.Merge(v.recent(primary.Samples, slowDiskWindows))
 	a := &Action{
-		Change: Change{
-			Job: Placement, Reason: PrimaryDiskSlow, Source: primary.Name,
-			Evidence: fmt.Sprintf("the disk of %s was slow for %s, and a commit spent %.1f ms on it",
-				primary.Name, v.windows(slowDiskWindows), commitMilliseconds(sum)),
-		},
+		Job: Placement, Reason: PrimaryDiskSlow, Source: primary.Name,
+		Evidence: fmt.Sprintf("the disk of %s was slow for %s, and a commit spent %.1f ms on it",
+			primary.Name, v.windows(slowDiskWindows), commitMilliseconds(sum)),
 		Before: Measurement{Instance: primary.Name, Traffic: sum.PerSecond(sum.Commits), Cost: commitMilliseconds(sum)},
 	}
 	if target := v.find(func(i *Instance) bool { return canTakeOver(v, i, primary) }); target != nil {

@@ -66,11 +66,9 @@ func addReadReplica(v *view) *Action {
 	}
 	sum, count := v.before(traffic), v.value(ReadReplicas)
 	return &Action{
-		Change: Change{
-			Job: ReadReplicas, Reason: HighReadLoad, From: count, To: count + 1,
-			Evidence: fmt.Sprintf("the read load was %.2f per requested CPU for %s (instances serving reads: %d)",
-				sum.WorkLoad()/capacity, v.policy.Window, servers),
-		},
+		Job: ReadReplicas, Reason: HighReadLoad, From: count, To: count + 1,
+		Evidence: fmt.Sprintf("the read load was %.2f per requested CPU for %s (instances serving reads: %d)",
+			sum.WorkLoad()/capacity, v.policy.Window, servers),
 		Before: Measurement{Traffic: sum.PerSecond(sum.Statements), Cost: sum.WorkLoad() / capacity},
 	}
 }
@@ -87,11 +85,11 @@ func removeReadReplica(v *view) *Action {
 		return nil
 	}
 	count := v.value(ReadReplicas)
-	return &Action{Change: Change{
+	return &Action{
 		Job: ReadReplicas, Reason: LowReadLoad, From: count, To: count - 1,
 		Evidence: fmt.Sprintf("with one replica fewer, the read load would have been below %.1f per requested CPU for %s, and %.2f lately",
 			lowReadLoad, v.windows(lowReadWindows), v.before(traffic).WorkLoad()/capacity),
-	}}
+	}
 }
 
 func measureReadReplica(v *view, _ *Action) outcome {

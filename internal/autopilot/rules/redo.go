@@ -27,11 +27,9 @@ func growRedoLog(v *view) *Action {
 		return nil
 	}
 	return &Action{
-		Change: Change{
-			Job: Tuning, Reason: RedoLogFull, From: size, To: 2 * max(size, sum.RedoCapacity),
-			Evidence: fmt.Sprintf("the checkpoint age of %s exceeded %.0f%% of the redo log's capacity of %s for %s, and reached %.0f%%",
-				primary.Name, highRedo*percentage, Tuning.Format(sum.RedoCapacity), v.policy.Window, sum.RedoRatio()*percentage),
-		},
+		Job: Tuning, Reason: RedoLogFull, From: size, To: 2 * max(size, sum.RedoCapacity),
+		Evidence: fmt.Sprintf("the checkpoint age of %s exceeded %.0f%% of the redo log's capacity of %s for %s, and reached %.0f%%",
+			primary.Name, highRedo*percentage, Tuning.Format(sum.RedoCapacity), v.policy.Window, sum.RedoRatio()*percentage),
 		Before: Measurement{Instance: primary.Name, Traffic: sum.PerSecond(sum.RedoBytes), Cost: flushesPerMiB(sum)},
 	}
 }
@@ -57,11 +55,11 @@ func shrinkRedoLog(v *view) *Action {
 	if !v.holds(primary.Samples, 1, low) || !v.calm(Tuning, primary.Summaries, dayWindows, low, high) {
 		return nil
 	}
-	return &Action{Change: Change{
+	return &Action{
 		Job: Tuning, Reason: RedoLogUnused, From: size, To: to,
 		Evidence: fmt.Sprintf("the checkpoint age of %s stayed below %.0f%% of the redo log's capacity for %s",
 			primary.Name, lowRedo*percentage, v.windows(dayWindows)),
-	}}
+	}
 }
 
 func measureRedoLog(v *view, a *Action) outcome {

@@ -28,10 +28,10 @@ func tryPool(v *view) *Action {
 		return nil
 	}
 	size := v.value(Memory)
-	a := &Action{Change: Change{
+	a := &Action{
 		Job: Memory, Reason: PoolTrial, From: size, To: scale(size, shrinkFactor, miB),
 		Evidence: fmt.Sprintf("every buffer pool had few disk reads for %s; the limit stays for as long again", v.windows(dayWindows)),
-	}}
+	}
 	if v.state.OnTrial > 0 {
 		a.Reason, a.To = BufferPoolUnused, size-v.state.OnTrial
 		a.Evidence = fmt.Sprintf("the smaller buffer pool had few disk reads for %s", v.windows(dayWindows))
@@ -46,10 +46,10 @@ func restorePool(v *view) *Action {
 		return nil
 	}
 	size := v.value(Memory)
-	return &Action{Change: Change{
+	return &Action{
 		Job: Memory, Reason: PoolRestored, From: size - v.state.OnTrial, To: size,
 		Evidence: fmt.Sprintf("the smaller buffer pool of %s missed %.1f%% of reads", i.Name, v.before(i.Samples).MissRatio()*percentage),
-	}}
+	}
 }
 
 // assign gives an action's job a value. A trial changes only the pool, and any other change of the memory ends it.

@@ -23,8 +23,10 @@ func TestOnlyARestoreUnderAnotherNameIsACopy(t *testing.T) {
 		"standby from backups": {repo: from("prod", "db"), standby: true},
 		"standby from a clone": {},
 	} {
-		w := restoration{repo: test.repo}
-		w.Task = task.Task{Cluster: &task.Cluster{Namespace: "shop", Name: "db"}, Restore: &task.Restore{Standby: test.standby}}
+		w := restoration{
+			repo: test.repo,
+			Task: task.Task{Cluster: &task.Cluster{Namespace: "shop", Name: "db"}, Restore: &task.Restore{Standby: test.standby}},
+		}
 		if got := w.isCopy(); got != test.want {
 			t.Errorf("%s: isCopy() = %t", name, got)
 		}

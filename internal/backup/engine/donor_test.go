@@ -26,7 +26,7 @@ func TestBackupWaitsForADonorWhileItsBacklogShrinks(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			began := time.Now()
 			d, err := firstDonor(strings.Fields(donors), "primary", func(name string, lastResort bool) (donor, error) {
-				return donor{Instance: task.Instance{Name: name}}, awaitCatchUp(func() (int64, error) {
+				return donor{Name: name}, awaitCatchUp(func() (int64, error) {
 					<-time.After(time.Second)
 					left := 7200 - int64(time.Since(began).Seconds())
 					return map[string]int64{"slow": max(0, left), "stuck": max(7000, left)}[name], nil
@@ -46,7 +46,7 @@ func TestBackupUsesThePrimaryOnlyIfAReplicaLacksSpace(t *testing.T) {
 			if code, refuses := refusals[name]; refuses {
 				return donor{}, fmt.Errorf("request a lease: %w", status.Error(code, name))
 			}
-			return donor{Instance: task.Instance{Name: name}}, nil
+			return donor{Name: name}, nil
 		})
 		if d.Name != want {
 			t.Errorf("firstDonor(%s) = %q, %v, want %q", donors, d.Name, err, want)

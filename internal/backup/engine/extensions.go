@@ -65,7 +65,7 @@ func bundledExtensions() []bundled {
 			definition + `, '\\b(md5|sha1?)\\W?\\s*\\(', 'i'))`
 	}
 	all := []bundled{{
-		Extension: plan.Extension{Kind: plan.Component, Name: hashing},
+		Kind: plan.Component, Name: hashing,
 		used: `SELECT ` + calls("VIEWS", "TABLE_SCHEMA", "VIEW_DEFINITION") +
 			` OR ` + calls("ROUTINES", "ROUTINE_SCHEMA", "ROUTINE_DEFINITION") +
 			` OR ` + calls("TRIGGERS", "TRIGGER_SCHEMA", "ACTION_STATEMENT") +
@@ -74,7 +74,7 @@ func bundledExtensions() []bundled {
 	}}
 	for _, name := range []string{"auth_socket", "mysql_no_login"} {
 		all = append(all, bundled{
-			Extension: plan.Extension{Kind: plan.Plugin, Name: name, Library: name + ".so"},
+			Kind: plan.Plugin, Name: name, Library: name + ".so",
 			used:      `SELECT EXISTS (SELECT 1 FROM mysql.user WHERE plugin = '` + name + `')`,
 			uninstall: `UNINSTALL PLUGIN ` + name,
 		})

@@ -18,7 +18,7 @@ import (
 func TestLoadOnARealServer(t *testing.T) {
 	t.Parallel()
 	g := gomega.NewWithT(t)
-	w := &restoration{Runner: Runner{Programs: tempserver.Programs{Dir: mysqld.Bin(t)}}}
+	w := &restoration{Programs: tempserver.Programs{Dir: mysqld.Bin(t)}}
 	directory := filepath.Join(t.TempDir(), "data")
 	g.Expect(w.Programs.Initialize(t.Context(), directory, "--innodb-flush-method=nosync")).To(gomega.Succeed())
 	server, err := w.Programs.Start(t.Context(), directory, "--event-scheduler=ON")

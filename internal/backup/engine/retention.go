@@ -67,7 +67,7 @@ func (p *pruning) run(ctx context.Context, t task.Task) error {
 	if p.pins, err = p.repo.Pins(ctx, now); err != nil {
 		return err
 	}
-	store := inspectingStore{repositoryStore: repositoryStore{ctx: ctx, repo: p.repo}, incomplete: map[string]bool{}}
+	store := inspectingStore{ctx: ctx, repo: p.repo, incomplete: map[string]bool{}}
 	policy := plan.Retention{
 		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
 		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,

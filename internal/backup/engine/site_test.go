@@ -100,9 +100,10 @@ func TestSiteCopyResumesAfterTheLinkBreaks(t *testing.T) {
 	}))
 	proxy.DropAllAfter(beforeDrop)
 	site := task.Site{Address: fmt.Sprint("127.0.0.1:", proxy.Port), KeyFile: cluster.CredentialsDir + "/link"}
-	w := &restoration{directory: filepath.Join(t.TempDir(), "data"), Runner: Runner{
-		Task: task.Task{Cluster: &cluster, Site: &site, WorkDir: t.TempDir()}, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{},
-	}}
+	w := &restoration{
+		directory: filepath.Join(t.TempDir(), "data"),
+		Task:      task.Task{Cluster: &cluster, Site: &site, WorkDir: t.TempDir()}, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{},
+	}
 	_, err := w.cloneSite(t.Context())
 	succeed(t, err)
 	succeed(t, <-returned)

@@ -56,7 +56,7 @@ func (s server) write(t *testing.T, statements string) plan.ArchivedRun {
 	}
 	s.files[name] = file
 	return plan.ArchivedRun{
-		Run: plan.Run{Epoch: 1, Start: before, PrimarySet: before}, Begin: before, End: end,
+		Epoch: 1, Start: before, PrimarySet: before, Begin: before, End: end,
 		Segments: []plan.Segment{{Key: name, Last: time.Now()}},
 	}
 }
@@ -149,7 +149,7 @@ func (s server) checkRuns(t *testing.T) {
 	first, second := s.write(t, `DELETE FROM d.n WHERE id <= 1`), s.write(t, `DELETE FROM d.n WHERE id <= 3`)
 	third := s.write(t, `DELETE FROM d.n WHERE id <= 6`)
 	expect(t, s.list(t, listing.Query{}, first, first, second), "DELETE d/n 2", "DELETE d/n 1")
-	failover := plan.ArchivedRun{Run: plan.Run{Epoch: 2, PrimarySet: first.End}, Begin: first.End, End: first.End}
+	failover := plan.ArchivedRun{Epoch: 2, PrimarySet: first.End, Begin: first.End, End: first.End}
 	expect(t, s.list(t, listing.Query{}, first, second, failover), "DELETE d/n 1")
 	if got := s.list(t, listing.Query{}, first, third).Warnings; len(got) != 1 || !strings.Contains(got[0], "lacks 1 transactions") {
 		t.Errorf("an archive with a gap has the warnings %q", got)
@@ -160,7 +160,7 @@ func (s server) checkRuns(t *testing.T) {
 	}
 	key := third.Segments[0].Key
 	s.files[key] = s.files[key][:len(s.files[key])-40]
-	if _, err := (Search{Query: listing.Query{Limit: 1}}).List(t.Context(), s.files, plan.History{Runs: []plan.ArchivedRun{third}}); err == nil {
+	if _, err := (Search{Limit: 1}).List(t.Context(), s.files, plan.History{Runs: []plan.ArchivedRun{third}}); err == nil {
 		t.Error("a truncated segment was accepted")
 	}
 }
@@ -203,7 +203,7 @@ func TestDescribeNamesObjectsAndNoLiterals(t *testing.T) {
 }
 
 func TestTableRestoreIsListedOnlyByItsRename(t *testing.T) {
-	c := newCollector(Search{Query: listing.Query{Limit: 5}})
+	c := newCollector(Search{Limit: 5})
 	c.Statement(binlog.Query{Text: "CREATE DATABASE _keelson_restore_a"})
 	c.Rows(binlog.Rows{Database: "_keelson_restore_a", Table: "t", Operation: "INSERT", Count: 5000})
 	c.Statement(binlog.Query{Text: "RENAME TABLE _keelson_restore_a.t TO shop.t"})

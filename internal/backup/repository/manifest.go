@@ -226,8 +226,10 @@ func (u *Upload) putPage(ctx context.Context, parts []plan.Part) error {
 	if err != nil {
 		return fmt.Errorf("encode a page of parts: %w", err)
 	}
-	p := plan.Page{Parts: len(parts), Bytes: plan.Manifest{Parts: parts}.Size()}
-	p.Key = path.Join(u.directory, fmt.Sprintf("%s%05d.json", prefixPage, len(u.pages)))
+	p := plan.Page{
+		Parts: len(parts), Bytes: plan.Manifest{Parts: parts}.Size(),
+		Key: path.Join(u.directory, fmt.Sprintf("%s%05d.json", prefixPage, len(u.pages))),
+	}
 	if err := u.putVerifiable(ctx, &p.Part, text); err != nil {
 		return err
 	}

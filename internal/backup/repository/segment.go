@@ -56,7 +56,7 @@ func (r *Repository) BeginRun(ctx context.Context, timeline string, run plan.Run
 // may exist; begin a new run instead.
 func (w *SegmentWriter) Put(ctx context.Context, header plan.SegmentHeader, binlog io.Reader) error {
 	w.written++
-	name := segmentName{Segment: plan.Segment{Sequence: w.written}, run: w.run}
+	name := segmentName{Sequence: w.written, run: w.run}
 	_, err := w.repo.putSegment(ctx, newSegment{
 		timeline: w.timeline, name: name, header: header, keys: w.repo.keys, workDir: w.workDir,
 		compress: func(to io.Writer) error {

@@ -39,7 +39,7 @@ func parseSegment(key string) (segmentName, bool) {
 	const plainFields, mergedFields = 3, 5
 	base, _, _ := strings.Cut(path.Base(key), ".")
 	fields := strings.Split(base, "-")
-	name := segmentName{Segment: plan.Segment{Key: key}, digest: fields[len(fields)-1]}
+	name := segmentName{Key: key, digest: fields[len(fields)-1]}
 	var errSequence, errThrough error
 	if len(fields) == mergedFields {
 		name.check = fields[3]

@@ -3,8 +3,6 @@
 package spec
 
 import (
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
@@ -13,9 +11,9 @@ import (
 // and its schedule. Its storage settings are unset, so each attempt uses those of the cluster.
 func NewBackup(namespace, name, cluster, trigger string) *mysqlv1.MySQLBackup {
 	return &mysqlv1.MySQLBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Labels: map[string]string{
+		Namespace: namespace, Name: name, Labels: map[string]string{
 			naming.LabelBackupOf: cluster, naming.LabelTrigger: trigger,
-		}},
+		},
 		Spec: mysqlv1.MySQLBackupSpec{
 			MySQLClusterRef: mysqlv1.ClusterReference{Name: cluster}, BackupType: mysqlv1.BackupFull,
 		},

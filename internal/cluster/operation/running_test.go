@@ -17,7 +17,7 @@ type change func(*mysqlv1.MySQLCluster)
 
 // cluster returns a cluster of MySQL 8.4.2 at rest, after the changes.
 func cluster(changes ...change) *mysqlv1.MySQLCluster {
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db"}, Spec: mysqlv1.MySQLClusterSpec{Version: "8.4.2"}}
+	c := &mysqlv1.MySQLCluster{Name: "db", Spec: mysqlv1.MySQLClusterSpec{Version: "8.4.2"}}
 	good := revision.Of(c)
 	c.Status = mysqlv1.MySQLClusterStatus{
 		MySQL:     &mysqlv1.MySQLStatus{Version: "8.4.2"},

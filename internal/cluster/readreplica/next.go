@@ -100,9 +100,9 @@ func (v View) replica(name string) Replica {
 }
 
 func (r Replica) in(state mysqlv1.ReadReplicaState, message string) Decision {
-	return Decision{ReadReplicaStatus: mysqlv1.ReadReplicaStatus{
+	return Decision{
 		Name: r.Name, State: state, Message: message, Revision: r.Pod.Revision,
-	}}
+	}
 }
 
 func (d Decision) with(action Action) Decision {

@@ -211,9 +211,10 @@ func TestRolloutOrdersReadReplicasAfterCanaryAndBeforePrimary(t *testing.T) {
 		{"one member, waiting", rollout.PhasePending, rollout.WaitOperation, true, statuses{serving("a")}, "b", true},
 		{"one member, done", rollout.PhasePending, "", true, statuses{serving("b")}, "b", false},
 	} {
-		r := Rollout{PrimaryIsCanary: c.single, Replicas: c.replicas, Progress: rollout.Progress{
-			Revision: "b", LastGood: "a", Phase: c.phase, Current: rollout.Current{WaitingFor: c.waiting},
-		}}
+		r := Rollout{
+			PrimaryIsCanary: c.single, Replicas: c.replicas,
+			Revision: "b", LastGood: "a", Phase: c.phase, WaitingFor: c.waiting,
+		}
 		if r.Target() != c.target || r.Precedes() != c.precedes {
 			t.Errorf("%s: target %s, precedes %t; want %s, %t", c.name, r.Target(), r.Precedes(), c.target, c.precedes)
 		}

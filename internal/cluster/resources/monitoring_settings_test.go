@@ -13,7 +13,7 @@ import (
 )
 
 func TestMonitoringSettingsAreAnOnlineChange(t *testing.T) {
-	plain := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db"}, Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4"}}
+	plain := &mysqlv1.MySQLCluster{Name: "db", Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4"}}
 	changed := plain.DeepCopy()
 	changed.Spec.Monitoring = mysqlv1.MonitoringSpec{TopQueries: new(int32), SlowQueryTime: &metav1.Duration{Duration: 250 * time.Millisecond}}
 	if got := revision.Diff(revision.Of(plain), revision.Of(changed)); got != (revision.Change{Settings: true}) {

@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/utils/ptr"
 	"sigs.k8s.io/yaml"
@@ -32,7 +31,7 @@ func testPlatform() Platform {
 
 func minimal() *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "db", Namespace: "shop", UID: "11111111-2222-3333-4444-555555555555"},
+		Name: "db", Namespace: "shop", UID: "11111111-2222-3333-4444-555555555555",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas: ptr.To[int32](3),
 			Version:  "9.7.4",

@@ -19,13 +19,11 @@ func policySpec() admissionregistrationv1.ValidatingAdmissionPolicySpec {
 		MatchConstraints: &admissionregistrationv1.MatchResources{
 			NamespaceSelector: &metav1.LabelSelector{}, ObjectSelector: &metav1.LabelSelector{},
 			MatchPolicy: new(admissionregistrationv1.Equivalent),
-			ResourceRules: []admissionregistrationv1.NamedRuleWithOperations{{RuleWithOperations: admissionregistrationv1.RuleWithOperations{
+			ResourceRules: []admissionregistrationv1.NamedRuleWithOperations{{
 				Operations: []admissionregistrationv1.OperationType{admissionregistrationv1.Create, admissionregistrationv1.Update},
-				Rule: admissionregistrationv1.Rule{
-					APIGroups: []string{naming.Group}, APIVersions: []string{mysqlv1.GroupVersion.Version},
-					Resources: access.Resources(), Scope: new(admissionregistrationv1.NamespacedScope),
-				},
-			}}},
+				APIGroups:  []string{naming.Group}, APIVersions: []string{mysqlv1.GroupVersion.Version},
+				Resources: access.Resources(), Scope: new(admissionregistrationv1.NamespacedScope),
+			}},
 		},
 	}
 	for _, v := range access.Variables() {

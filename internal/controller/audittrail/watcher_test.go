@@ -9,7 +9,6 @@ import (
 
 	"github.com/onsi/gomega"
 	"github.com/prometheus/client_golang/prometheus"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	toolscache "k8s.io/client-go/tools/cache"
 	toolsevents "k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
@@ -71,8 +70,8 @@ func operation(r audit.Record) string { return r.Operation }
 
 func cluster(generation int64, replicas int32, version string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "db", UID: "u", Generation: generation},
-		Spec:       mysqlv1.MySQLClusterSpec{Replicas: &replicas, Version: version},
+		Namespace: "shop", Name: "db", UID: "u", Generation: generation,
+		Spec: mysqlv1.MySQLClusterSpec{Replicas: &replicas, Version: version},
 	}
 }
 
@@ -80,7 +79,7 @@ func TestReplicasRecordSameIDsAndOnlyLeaderCounts(t *testing.T) {
 	g := gomega.NewWithT(t)
 	first, standby := newReplica(t), newReplica(t)
 	first.role.Begin()
-	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "b", UID: "b"}}
+	backup := &mysqlv1.MySQLBackup{Namespace: "shop", Name: "b", UID: "b"}
 	backup.Spec.MySQLClusterRef.Name = "db"
 	secret := cluster(4, 5, "9.7.4")
 	secret.Annotations = map[string]string{"token": "hunter2"}

@@ -95,7 +95,7 @@ func TestObstacleEndsInRevertAndRecommendation(t *testing.T) {
 		"enough capacity": func(e *env) { e.infeasible = true },
 		"exceeded quota": func(e *env) {
 			limit := corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse("1100Mi")}
-			quota := &corev1.ResourceQuota{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "memory"}, Spec: corev1.ResourceQuotaSpec{Hard: limit}}
+			quota := &corev1.ResourceQuota{Namespace: e.key.Namespace, Name: "memory", Spec: corev1.ResourceQuotaSpec{Hard: limit}}
 			e.must(e.api.Create(e.t.Context(), quota))
 			quota.Status = corev1.ResourceQuotaStatus{Hard: limit, Used: corev1.ResourceList{corev1.ResourceLimitsMemory: resource.MustParse("1Gi")}}
 			e.must(e.api.Status().Update(e.t.Context(), quota))
@@ -225,7 +225,7 @@ func TestReadReplicaIsWantedUntilItsPodCannotBeCreated(t *testing.T) {
 func TestSwitchoverIsRequestedOnce(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, `{"mode":"Auto","placement":{}}`)
-	binding := &corev1.Binding{ObjectMeta: metav1.ObjectMeta{Name: replica}, Target: corev1.ObjectReference{Name: "other"}}
+	binding := &corev1.Binding{Name: replica, Target: corev1.ObjectReference{Name: "other"}}
 	e.must(e.api.SubResource("binding").Create(t.Context(), e.pod(replica), binding))
 	e.load = func(instance string, s *signals.Sample) { s.SlowDisk = instance == primary }
 	e.reconcile()
@@ -250,7 +250,7 @@ func TestSwitchoverIsRequestedOnce(t *testing.T) {
 func TestKillIsRecordedOnce(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, `{"mode":"Auto","guard":{"users":["app"],"maxQueryTime":"5s"}}`)
-	e.kills = []signals.Kill{{Offender: signals.Offender{Rule: signals.LongQuery, User: "app", Connection: 9}, Time: e.clock.Now(), Gone: true}}
+	e.kills = []signals.Kill{{Rule: signals.LongQuery, User: "app", Connection: 9, Time: e.clock.Now(), Gone: true}}
 	e.finish(mysqlv1.AutopilotKept)
 	e.expectNoWrites()
 	if got := e.eventReasons(); !slices.Equal(got, []string{"SessionInterrupted"}) || len(e.audited) != 1 {
@@ -264,7 +264,7 @@ func TestKillsDoNotEvictTheLastRecordOfAJob(t *testing.T) {
 	e.load = e.missPool
 	e.finish(mysqlv1.AutopilotKept)
 	for n := range int64(10) {
-		e.kills = append(e.kills, signals.Kill{Offender: signals.Offender{Rule: signals.LongQuery, Connection: n}, Time: e.clock.Now()})
+		e.kills = append(e.kills, signals.Kill{Rule: signals.LongQuery, Connection: n, Time: e.clock.Now()})
 	}
 	e.reconcile()
 	if h := e.status().History; len(h) != 10 || h[0].Job != mysqlv1.JobMemory {

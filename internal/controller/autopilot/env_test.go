@@ -85,7 +85,7 @@ func newEnv(t *testing.T, spec string) *env {
 	var err error
 	e.metrics, err = metrics.NewAutopilot(e.registry)
 	e.must(err)
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: e.key.Name}}
+	c := &mysqlv1.MySQLCluster{Namespace: e.key.Namespace, Name: e.key.Name}
 	c.Spec.Version, c.Spec.Replicas, c.Spec.Storage.Size = "9.7.4", new(int32(2)), resource.MustParse("10Gi")
 	c.Spec.Autopilot.Window = &metav1.Duration{Duration: window}
 	c.Spec.Resources = corev1.ResourceRequirements{
@@ -142,11 +142,9 @@ func (e *env) patch(text string) {
 func (e *env) createPod(name string) {
 	c := e.cluster()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: c.Namespace, Name: name, Labels: map[string]string{naming.LabelCluster: c.Name},
-			Annotations: map[string]string{naming.AnnotationRevision: revision.Of(c).Name},
-		},
-		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: naming.ContainerMySQL, Image: "mysql", Resources: c.Spec.Resources}}},
+		Namespace: c.Namespace, Name: name, Labels: map[string]string{naming.LabelCluster: c.Name},
+		Annotations: map[string]string{naming.AnnotationRevision: revision.Of(c).Name},
+		Spec:        corev1.PodSpec{Containers: []corev1.Container{{Name: naming.ContainerMySQL, Image: "mysql", Resources: c.Spec.Resources}}},
 	}
 	if name != primary {
 		pod.Labels[naming.LabelTraffic] = naming.TrafficRO
@@ -305,7 +303,7 @@ func (e *env) missPool(instance string, s *signals.Sample) {
 // awaitQuota waits until the API server's cache has the namespace's quota, which it shows by refusing another pod.
 func (e *env) awaitQuota() {
 	e.t.Helper()
-	probe := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "probe"}, Spec: e.pod(replica).Spec}
+	probe := &corev1.Pod{Namespace: e.key.Namespace, Name: "probe", Spec: e.pod(replica).Spec}
 	e.must(wait.PollUntilContextTimeout(e.t.Context(), 50*time.Millisecond, time.Minute, true, func(ctx context.Context) (bool, error) {
 		return strings.Contains(fmt.Sprint(e.api.Create(ctx, probe.DeepCopy(), client.DryRunAll)), "exceeded quota"), nil
 	}))

@@ -34,7 +34,7 @@ func TestEachKillOfTheGuardGetsItsOwnEvent(t *testing.T) {
 		t.Fatal(err)
 	}
 	r := &autopilot.Reconciler{Metrics: counters, Events: events.NewRecorder(broadcaster.NewRecorder(server.Client(t).Scheme(), "test"), clock.RealClock{})}
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db", UID: "uid"}}
+	c := &mysqlv1.MySQLCluster{Namespace: server.Namespace(t), Name: "db", UID: "uid"}
 	kills := make([]mysqlv1.AutopilotRecord, 10)
 	for n := range kills {
 		kills[n].Evidence = fmt.Sprint("Connection ", n)

@@ -23,7 +23,7 @@ import (
 var renumbered = finding.New("tables", "the rows of `app`.`t` may differ", "t")
 
 func withFinding(stage string) task.Status {
-	return task.Status{Progress: task.Progress{Stage: stage}, Restore: &task.RestoreResult{Timeline: "t1", Finding: renumbered}}
+	return task.Status{Stage: stage, Restore: &task.RestoreResult{Timeline: "t1", Finding: renumbered}}
 }
 
 func (e *env) accept(object client.Object, id string) {

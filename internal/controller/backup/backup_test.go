@@ -40,7 +40,7 @@ func TestBackupsRunInOrderAndReportTheirResult(t *testing.T) {
 	if pvc := get(e, "shop-backups", &corev1.PersistentVolumeClaim{}); len(pvc.OwnerReferences) > 0 {
 		t.Error("the default PVC has an owner")
 	}
-	e.run(task.Status{Progress: task.Progress{Stage: task.StageUploading, Bytes: 1, Total: 4}})
+	e.run(task.Status{Stage: task.StageUploading, Bytes: 1, Total: 4})
 	if got := e.backup("full").Status.Progress; got == nil || got.Percent != 25 {
 		t.Errorf("progress = %+v", got)
 	}

@@ -137,7 +137,7 @@ func TestRestoreReplacesTheArchiverAndStartsAFullBackup(t *testing.T) {
 	}
 	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
 		s.Restore.Step, s.HA.ClusterUID, s.HA.Opened = mysqlv1.RestoreDone, "t2", true
-		s.Origin = &mysqlv1.OriginStatus{RestorePoint: mysqlv1.RestorePoint{Timeline: "t1"}}
+		s.Origin = &mysqlv1.OriginStatus{Timeline: "t1"}
 	})
 	e.round()
 	e.wantCluster(mysqlv1.ConditionBackedUp, mysqlv1.ReasonNoBackupYet, "")

@@ -92,9 +92,9 @@ func newEnv(t *testing.T) *env {
 		t: t, api: server.Client(t), sink: kubeevents.NewFakeRecorder(1000), registry: prometheus.NewRegistry(),
 		served: podStatuses{},
 	}
-	namespace := &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{
+	namespace := &corev1.Namespace{
 		GenerateName: "test-", Labels: map[string]string{"pod-security.kubernetes.io/enforce": "restricted"},
-	}}
+	}
 	e.create(namespace)
 	e.namespace, e.clock = namespace.Name, clocktesting.NewFakePassiveClock(namespace.CreationTimestamp.Time)
 
@@ -120,9 +120,9 @@ func (e *env) operatorClient() client.Client {
 	e.must(yaml.Unmarshal(text, role))
 	e.must(client.IgnoreAlreadyExists(e.api.Create(e.t.Context(), role)))
 	e.must(client.IgnoreAlreadyExists(e.api.Create(e.t.Context(), &rbacv1.ClusterRoleBinding{
-		ObjectMeta: metav1.ObjectMeta{Name: user},
-		RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
-		Subjects:   []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
+		Name:     user,
+		RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: role.Name},
+		Subjects: []rbacv1.Subject{{Kind: rbacv1.UserKind, Name: user}},
 	})))
 	config := server.Config(e.t)
 	config.Impersonate.UserName, config.QPS = user, -1
@@ -240,7 +240,7 @@ func (e *env) newBackup(name string, s mysqlv1.MySQLBackupSpec) {
 
 func (e *env) reconcile(r reconcile.Reconciler, name string) {
 	e.t.Helper()
-	_, err := r.Reconcile(e.t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: e.namespace, Name: name}})
+	_, err := r.Reconcile(e.t.Context(), ctrl.Request{Namespace: e.namespace, Name: name})
 	e.must(err)
 }
 

@@ -16,7 +16,6 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
-	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -155,7 +154,7 @@ func (l launch) run(t *testing.T, write int) (crashed bool) {
 			crashed, e.crash.before, remaining = true, 0, passes
 			e.expireJobs()
 		}
-		_, err := controller.Reconcile(t.Context(), ctrl.Request{NamespacedName: client.ObjectKey{Namespace: e.namespace, Name: name}})
+		_, err := controller.Reconcile(t.Context(), ctrl.Request{Namespace: e.namespace, Name: name})
 		if err != nil && !e.crash.happened() {
 			t.Fatal(err)
 		}

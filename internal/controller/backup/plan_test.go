@@ -43,7 +43,7 @@ func TestAheadOrdersTheQueue(t *testing.T) {
 		(&state{backup: b}).wait(mysqlv1.ReasonSecretMissing, "")
 	}
 	backup := func(name string, created int64, changes ...change) *mysqlv1.MySQLBackup {
-		b := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Name: name, UID: types.UID(name), CreationTimestamp: metav1.Unix(created, 0)}}
+		b := &mysqlv1.MySQLBackup{Name: name, UID: types.UID(name), CreationTimestamp: metav1.Unix(created, 0)}
 		for _, apply := range changes {
 			apply(b)
 		}

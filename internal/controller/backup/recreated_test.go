@@ -195,7 +195,7 @@ func TestRecreatedClusterKeepsTheNamesOfRestoredData(t *testing.T) {
 	e := newEnv(t)
 	e.newCluster(nil)
 	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
-		s.Origin = &mysqlv1.OriginStatus{RestorePoint: mysqlv1.RestorePoint{Timeline: "t0", Database: "a&b", Owner: "clerk"}, Time: metav1.Now()}
+		s.Origin = &mysqlv1.OriginStatus{Timeline: "t0", Database: "a&b", Owner: "clerk", Time: metav1.Now()}
 	})
 	e.reconcile(e.restores, "shop")
 	c := e.cluster()

@@ -51,7 +51,7 @@ func (e *env) wantRestoreStep(step mysqlv1.RestoreStep, message string) {
 			e.setPod(job.Name, job.Spec.Template, corev1.PodRunning, running)
 		}
 	}
-	e.served[jobIP] = task.Status{Progress: task.Progress{Stage: task.StageServing}, Restore: &task.RestoreResult{Timeline: "t1"}}
+	e.served[jobIP] = task.Status{Stage: task.StageServing, Restore: &task.RestoreResult{Timeline: "t1"}}
 	e.reconcile(e.restores, "shop")
 	if got := e.cluster().Status.Restore; got.Step != step || !strings.Contains(got.Message, message) {
 		e.t.Fatalf("the restore is in step %s: %q; want %s with %q", got.Step, got.Message, step, message)

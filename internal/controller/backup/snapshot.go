@@ -93,7 +93,7 @@ func (r *Reconciler) createSnapshot(ctx context.Context, s *state, name, donor s
 	}
 	// The answer of a pod must not select another PVC of the namespace.
 	if cluster == nil || !slices.ContainsFunc(cluster.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.Name == donor }) {
-		return volumesnapshot.Snapshot{SnapshotState: task.SnapshotState{Name: name, Error: "its donor is not an instance of the cluster"}}, nil
+		return volumesnapshot.Snapshot{Name: name, Error: "its donor is not an instance of the cluster"}, nil
 	}
 	snapshots, id := r.Snapshots(s.backup.Namespace), s.backup.Status.SnapshotID
 	// An attempt that found the manifest of an earlier one would not ask for a snapshot.

@@ -95,7 +95,7 @@ func snapshotSpec(class string) mysqlv1.MySQLBackupSpec {
 // requestSnapshot runs the active Job until it has its VolumeSnapshot, and returns the name of both.
 func (e *env) requestSnapshot() string {
 	e.t.Helper()
-	e.run(task.Status{Progress: task.Progress{Stage: task.StageSnapshotting}, Donor: "shop-2"})
+	e.run(task.Status{Stage: task.StageSnapshotting, Donor: "shop-2"})
 	job, _ := e.job()
 	return job.Name
 }
@@ -178,7 +178,7 @@ func podFollowsItsSnapshot(e *env) {
 	if own := e.told(name).Own; !own.Taken || own.Ready || len(e.snapshot(name).GetOwnerReferences()) != 1 {
 		e.t.Errorf("the pod was told %+v; want a taken snapshot that the backup still owns", own)
 	}
-	e.run(task.Status{Progress: task.Progress{Stage: task.StageAwaitingSnapshot}, Donor: "shop-2"})
+	e.run(task.Status{Stage: task.StageAwaitingSnapshot, Donor: "shop-2"})
 	e.must(e.api.Delete(e.t.Context(), e.snapshot(name)))
 	e.round()
 	if e.wantNoSnapshot(name); e.told(name).Own.UID != "" {

@@ -170,7 +170,7 @@ func TestTableRestoreIsCleanedUpAfterItsPodHasStopped(t *testing.T) {
 	e := newTableEnv(t)
 	e.request()
 	job, _ := e.job()
-	e.run(task.Status{Progress: task.Progress{Stage: task.StageCopying}})
+	e.run(task.Status{Stage: task.StageCopying})
 	if e.step(); e.undo().Status.Progress.Stage != task.StageCopying {
 		t.Errorf("the progress is %+v", e.undo().Status.Progress)
 	}

@@ -11,7 +11,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	storagev1 "k8s.io/api/storage/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/controller/controllerutil"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -35,7 +34,7 @@ func (e *env) provision() {
 
 func (e *env) allowExpansion() {
 	e.create(&storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: e.namespace}, Provisioner: "test", AllowVolumeExpansion: new(true),
+		Name: e.namespace, Provisioner: "test", AllowVolumeExpansion: new(true),
 	})
 	pvc := e.backupPVC()
 	pvc.Spec.StorageClassName = &e.namespace

@@ -59,7 +59,7 @@ func scheduleOfBackup(_ context.Context, backup client.Object) []ctrl.Request {
 	if name == "" {
 		return nil
 	}
-	return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: backup.GetNamespace(), Name: name}}}
+	return []ctrl.Request{{Namespace: backup.GetNamespace(), Name: name}}
 }
 
 // Reconcile observes the current run of a schedule and starts the next when it is due.

@@ -35,9 +35,9 @@ func TestBinlogHoldIsRepeatedUntilItsReleaseIsDelivered(t *testing.T) {
 	holder := &holdRecorder{}
 	r := &Reconciler{Instances: holder}
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "db", UID: "uid"},
-		Spec:       mysqlv1.MySQLClusterSpec{Replicas: new(int32(2)), Backup: &mysqlv1.BackupSpec{}},
-		Status:     mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Bootstrapped: true, ClusterUID: "timeline"}},
+		Name: "db", UID: "uid",
+		Spec:   mysqlv1.MySQLClusterSpec{Replicas: new(int32(2)), Backup: &mysqlv1.BackupSpec{}},
+		Status: mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Bootstrapped: true, ClusterUID: "timeline"}},
 	}
 	var archive *task.ArchiveStatus
 	step := func(what string, second int64, want string) *state {

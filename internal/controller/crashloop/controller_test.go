@@ -27,7 +27,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/observability/diagnosis/collect"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task"
-	"github.com/keelson-dev/mysql-operator/internal/task/taskpod"
 	"github.com/keelson-dev/mysql-operator/internal/testing/kubeapi"
 )
 
@@ -53,12 +52,12 @@ func newWorld(t *testing.T, backup *mysqlv1.BackupSpec) *world {
 	t.Helper()
 	w := &world{WithT: gomega.NewWithT(t), t: t, api: server.Client(t), events: toolsevents.NewFakeRecorder(100), crashing: true}
 	w.cluster = &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db"},
-		Spec:       mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}, Backup: backup},
+		Namespace: server.Namespace(t), Name: "db",
+		Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}, Backup: backup},
 	}
 	w.Expect(w.api.Create(t.Context(), w.cluster)).To(gomega.Succeed())
 	w.clock = clocktesting.NewFakePassiveClock(w.cluster.CreationTimestamp.Add(-24 * time.Hour))
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{GenerateName: "node-"}}
+	node := &corev1.Node{GenerateName: "node-"}
 	node.Status.Conditions = []corev1.NodeCondition{{Type: corev1.NodeMemoryPressure, Status: corev1.ConditionTrue}}
 	w.Expect(w.api.Create(t.Context(), node)).To(gomega.Succeed())
 	w.addPod("db-0", resources.Selector(w.cluster), node.Name, corev1.ContainerStatus{
@@ -70,8 +69,8 @@ func newWorld(t *testing.T, backup *mysqlv1.BackupSpec) *world {
 
 func (w *world) addPod(name string, labels map[string]string, node string, status corev1.ContainerStatus) {
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.cluster.Namespace, Name: name, Labels: labels},
-		Spec:       corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: status.Name, Image: "image"}}},
+		Namespace: w.cluster.Namespace, Name: name, Labels: labels,
+		Spec: corev1.PodSpec{NodeName: node, Containers: []corev1.Container{{Name: status.Name, Image: "image"}}},
 	}
 	w.Expect(w.api.Create(w.t.Context(), pod)).To(gomega.Succeed())
 	pod.Status.Conditions = []corev1.PodCondition{{Type: corev1.PodReady, Status: corev1.ConditionTrue}}
@@ -89,7 +88,7 @@ func (w *world) restartOperator() {
 		return io.NopCloser(strings.NewReader(w.clock.Now().Format(time.RFC3339) + line)), nil
 	}
 	w.operator = &Reconciler{
-		Runner:    taskpod.Runner{Client: kube.NewClient(w.api, w.api), Uncached: w.api},
+		Client: kube.NewClient(w.api, w.api), Uncached: w.api,
 		Collector: collect.Collector{Reader: w.api, OpenLog: openLog},
 		Instances: w, Platform: resources.Platform{OperatorImage: "operator"}, Events: events.NewRecorder(w.events, w.clock), Clock: w.clock,
 	}
@@ -150,8 +149,8 @@ func TestIncidentGetsOneReportAcrossOperatorRestarts(t *testing.T) {
 func TestConfigMapOfAnEarlierClusterIsAdopted(t *testing.T) {
 	w := newWorld(t, nil)
 	left := &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.cluster.Namespace, Name: ConfigMapName("db"), Labels: resources.Selector(w.cluster)},
-		Data:       map[string]string{keyState: `{"reported":["db-0"]}`},
+		Namespace: w.cluster.Namespace, Name: ConfigMapName("db"), Labels: resources.Selector(w.cluster),
+		Data: map[string]string{keyState: `{"reported":["db-0"]}`},
 	}
 	w.Expect(w.api.Create(t.Context(), left)).To(gomega.Succeed())
 	w.pass(8)

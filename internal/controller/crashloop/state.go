@@ -129,11 +129,11 @@ func (s *state) configMap() *corev1.ConfigMap {
 		}
 		return out
 	}
-	out := &corev1.ConfigMap{ObjectMeta: metav1.ObjectMeta{
+	out := &corev1.ConfigMap{
 		Namespace: s.cluster.Namespace, Name: ConfigMapName(s.cluster.Name),
 		Labels:          map[string]string{naming.LabelCluster: s.cluster.Name, naming.LabelAppManagedBy: naming.AppManagedBy},
 		OwnerReferences: []metav1.OwnerReference{backuppod.OwnedBy(s.cluster, "MySQLCluster")},
-	}}
+	}
 	resources.Inherited(s.cluster).SetOn(out)
 	return out
 }

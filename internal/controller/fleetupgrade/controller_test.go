@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	clocktesting "k8s.io/utils/clock/testing"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -49,7 +48,7 @@ func TestFleetUpgradePassesPausedClustersAndStopsAtARollback(t *testing.T) {
 	ns, clock := server.Namespace(t), clocktesting.NewFakePassiveClock(time.Unix(2e9, 0))
 	api = client.NewNamespacedClient(api, ns)
 	named := func(name string) *mysqlv1.MySQLCluster {
-		return &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: name}}
+		return &mysqlv1.MySQLCluster{Namespace: ns, Name: name}
 	}
 	merge := func(text string) client.Patch { return client.RawPatch(types.MergePatchType, []byte(text)) }
 	setRollout := func(name, text string) {

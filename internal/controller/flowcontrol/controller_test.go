@@ -68,8 +68,8 @@ func newFixture(t *testing.T) *fixture {
 	ha := &mysqlv1.HAStatus{Primary: "db-0"}
 	for _, name := range []string{"db-0", "db-1", "db-2"} {
 		pod := &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: name, Labels: resources.Selector(f.cluster)},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
+			Namespace: f.cluster.Namespace, Name: name, Labels: resources.Selector(f.cluster),
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
 		}
 		f.must(f.api.Create(t.Context(), pod))
 		pod.Status.PodIP = "192.0.2.1"

@@ -7,7 +7,6 @@ import (
 
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -20,7 +19,7 @@ func TestStoppedBuildLastsUntilItsPodIsGone(t *testing.T) {
 	g, s := gomega.NewWithT(t), measured(t, example())
 	expectNext(t, s, "Creating")
 	s.cluster.Spec.Autopilot.Indexes.MaxBuildTime = nil
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "build", Labels: backuppod.OwnerSelector(s.cluster, task.KindIndexCreate)}}
+	pod := &corev1.Pod{Name: "build", Labels: backuppod.OwnerSelector(s.cluster, task.KindIndexCreate)}
 	api := fake.NewClientBuilder().WithObjects(pod).Build()
 	r := &Reconciler{Tasks: taskpod.Runner{Client: kube.NewClient(api, api), Uncached: api}}
 

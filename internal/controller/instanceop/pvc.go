@@ -28,8 +28,8 @@ func (a Actor) CreatePVC(ctx context.Context, name string) error {
 	}
 	volume := a.State.NewVolume()
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: a.State.Cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(a.State.Cluster)},
-		Spec:       ClaimTemplate(a.State.Set).Spec,
+		Namespace: a.State.Cluster.Namespace, Name: naming.PVC(name), Labels: resources.Labels(a.State.Cluster),
+		Spec: ClaimTemplate(a.State.Set).Spec,
 	}
 	claim.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: *resource.NewQuantity(volume.Size, resource.BinarySI)}
 	if volume.ClassChanged {

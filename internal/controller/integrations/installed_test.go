@@ -6,7 +6,6 @@ import (
 	"testing"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 )
 
@@ -18,8 +17,8 @@ func TestInstalledByOLMIsTrueOnlyForPodsOfOLM(t *testing.T) {
 		"helm": {"kubectl.kubernetes.io/default-container": "manager"},
 	} {
 		create(t, admin, &corev1.Pod{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name, Annotations: annotations},
-			Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "manager", Image: "operator"}}},
+			Namespace: namespace, Name: name, Annotations: annotations,
+			Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "manager", Image: "operator"}}},
 		})
 	}
 	for name, want := range map[string]bool{"olm": true, "helm": false, "missing": false, "": false} {

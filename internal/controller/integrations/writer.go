@@ -95,7 +95,7 @@ func (w *Writer) Write(ctx context.Context) error {
 // With a per-release owner the objects would be deleted at every upgrade, because OpenShift requires delete permission
 // to change an object's owner.
 func (w *Writer) owner(ctx context.Context) (metav1.OwnerReference, error) {
-	account := &metav1.PartialObjectMetadata{TypeMeta: metav1.TypeMeta{APIVersion: "v1", Kind: "ServiceAccount"}}
+	account := &metav1.PartialObjectMetadata{APIVersion: "v1", Kind: "ServiceAccount"}
 	if err := w.Client.Get(ctx, client.ObjectKey{Namespace: w.Namespace, Name: naming.OperatorAccount}, account); err != nil {
 		return metav1.OwnerReference{}, fmt.Errorf("get own ServiceAccount: %w", err)
 	}

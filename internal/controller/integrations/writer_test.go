@@ -13,7 +13,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	rbacv1 "k8s.io/api/rbac/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/rest"
 	clocktesting "k8s.io/utils/clock/testing"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -58,11 +57,11 @@ func newWriter(t *testing.T, withheld ...string) *Writer {
 			rule := &granted.Rules[i]
 			rule.Verbs = slices.DeleteFunc(rule.Verbs, func(verb string) bool { return len(rule.Verbs) > 1 && slices.Contains(withheld, verb) })
 		}
-		create(t, admin, &rbacv1.ClusterRole{ObjectMeta: metav1.ObjectMeta{Name: name}, Rules: granted.Rules})
+		create(t, admin, &rbacv1.ClusterRole{Name: name, Rules: granted.Rules})
 		create(t, admin, &rbacv1.ClusterRoleBinding{
-			ObjectMeta: metav1.ObjectMeta{Name: name},
-			RoleRef:    rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
-			Subjects:   []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: granted.ServiceAccountName}},
+			Name:     name,
+			RoleRef:  rbacv1.RoleRef{APIGroup: rbacv1.GroupName, Kind: "ClusterRole", Name: name},
+			Subjects: []rbacv1.Subject{{Kind: rbacv1.ServiceAccountKind, Namespace: namespace, Name: granted.ServiceAccountName}},
 		})
 		create(t, admin, account(namespace, granted.ServiceAccountName))
 	}
@@ -76,7 +75,7 @@ func newWriter(t *testing.T, withheld ...string) *Writer {
 }
 
 func account(namespace, name string) *corev1.ServiceAccount {
-	return &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name}}
+	return &corev1.ServiceAccount{Namespace: namespace, Name: name}
 }
 
 func create(t *testing.T, c client.Client, object client.Object) {

@@ -57,7 +57,7 @@ func (w *world) setPhase(phase mysqlv1.ImportPhase) {
 }
 
 func served(blockers ...string) Facts {
-	status := task.Status{Progress: task.Progress{Stage: task.StageServing}, Import: &task.ImportFindings{Blockers: blockers}}
+	status := task.Status{Stage: task.StageServing, Import: &task.ImportFindings{Blockers: blockers}}
 	return Facts{Job: &taskpod.Observation{PodIP: "10.0.0.1", Status: status}}
 }
 

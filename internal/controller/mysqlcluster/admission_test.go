@@ -20,7 +20,7 @@ import (
 // plain returns a valid cluster.
 func plain(namespace string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"},
+		Namespace: namespace, GenerateName: "a-",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas: new(int32(3)), Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("10Gi")},
 		},

@@ -184,7 +184,7 @@ func TestManualEditsAreReverted(t *testing.T) {
 	e.must(e.api.Get(ctx, types.NamespacedName{Namespace: ns, Name: "c-1"}, pod))
 	pod.Labels[naming.LabelRole] = naming.RolePrimary
 	e.must(e.api.Update(ctx, pod))
-	e.must(e.api.Delete(ctx, &corev1.ServiceAccount{ObjectMeta: metav1.ObjectMeta{Namespace: ns, Name: naming.ServiceAccount(clusterName)}}))
+	e.must(e.api.Delete(ctx, &corev1.ServiceAccount{Namespace: ns, Name: naming.ServiceAccount(clusterName)}))
 
 	e.mustSettle()
 
@@ -215,9 +215,9 @@ func TestLostSecretsAreRegenerated(t *testing.T) {
 	if diff := cmp.Diff(before, passwords()); diff != "" {
 		t.Errorf("Secrets changed unexpectedly (-before +after):\n%s", diff)
 	}
-	e.must(e.api.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{
+	e.must(e.api.Delete(t.Context(), &corev1.Secret{
 		Namespace: e.key.Namespace, Name: naming.SecretInternal(clusterName),
-	}}))
+	}))
 	e.mustSettle()
 	after := passwords()
 	key := naming.SecretInternal(clusterName) + "/" + naming.KeyManagerPassword
@@ -235,8 +235,8 @@ func TestPasswordOfTheUserIsKept(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	e.create(&corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: naming.SecretApp(clusterName)},
-		Data:       map[string][]byte{naming.KeyAppPassword: []byte("mine\n")},
+		Namespace: e.key.Namespace, Name: naming.SecretApp(clusterName),
+		Data: map[string][]byte{naming.KeyAppPassword: []byte("mine\n")},
 	})
 	e.create(e.cluster(1))
 	e.mustSettle()

@@ -252,7 +252,7 @@ func (c *countingTransport) count() (int, []string) {
 // cluster returns the spec that most tests use.
 func (e *env) cluster(replicas int32) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: e.key.Name},
+		Namespace: e.key.Namespace, Name: e.key.Name,
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas: &replicas,
 			Version:  "9.7.4",
@@ -437,7 +437,7 @@ func (e *env) collectPods(keep map[string]bool) bool {
 // deletePod deletes a pod if it exists, as a user or a drain would.
 func (e *env) deletePod(name string) {
 	e.t.Helper()
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name}}
+	pod := &corev1.Pod{Namespace: e.key.Namespace, Name: name}
 	e.must(client.IgnoreNotFound(e.api.Delete(e.t.Context(), pod, client.GracePeriodSeconds(0))))
 }
 
@@ -463,8 +463,8 @@ func (e *env) ensureClaim(set *appsv1.StatefulSet, name string) bool {
 		return e.expands && e.expand(claim)
 	case err != nil:
 		claim = &corev1.PersistentVolumeClaim{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: set.Spec.Selector.MatchLabels},
-			Spec:       *template.Spec.DeepCopy(),
+			Namespace: key.Namespace, Name: key.Name, Labels: set.Spec.Selector.MatchLabels,
+			Spec: *template.Spec.DeepCopy(),
 		}
 		e.create(claim)
 	}
@@ -496,9 +496,10 @@ func (e *env) ensurePod(set *appsv1.StatefulSet, name, revision string) bool {
 	pod.Namespace, pod.Name = set.Namespace, name
 	pod.Labels[appsv1.ControllerRevisionHashLabelKey], pod.Labels[appsv1.StatefulSetPodNameLabel] = revision, name
 	pod.OwnerReferences = []metav1.OwnerReference{*metav1.NewControllerRef(set, appsv1.SchemeGroupVersion.WithKind("StatefulSet"))}
-	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{Name: naming.VolumeData, VolumeSource: corev1.VolumeSource{
+	pod.Spec.Volumes = append(pod.Spec.Volumes, corev1.Volume{
+		Name:                  naming.VolumeData,
 		PersistentVolumeClaim: &corev1.PersistentVolumeClaimVolumeSource{ClaimName: naming.PVC(name)},
-	}})
+	})
 	if e.scheduled {
 		pod.Spec.NodeName = e.node(name).Name
 	}

@@ -34,7 +34,7 @@ func (f *firstSeen) note(cluster types.NamespacedName, pods map[string]types.UID
 	next := map[string]seen{}
 	for name, pod := range pods {
 		before, known := f.clusters[cluster][name]
-		next[name] = seen{tracked: tracked{uid: pod, since: now}, recreated: known && pod != ""}
+		next[name] = seen{uid: pod, since: now, recreated: known && pod != ""}
 		if known && before.uid == pod {
 			next[name] = before
 		}

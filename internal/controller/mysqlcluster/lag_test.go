@@ -19,12 +19,12 @@ import (
 // replicaBehind is a cluster of an open primary c-0 and a replica c-1 with that label of traffic.
 func replicaBehind(lag time.Duration, traffic string) *scope {
 	pod := func(name string) *corev1.Pod {
-		return &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: name, Labels: map[string]string{}}}
+		return &corev1.Pod{Name: name, Labels: map[string]string{}}
 	}
 	s := &scope{
 		cluster: &mysqlv1.MySQLCluster{
-			ObjectMeta: metav1.ObjectMeta{Name: "c"},
-			Status:     mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Primary: "c-0", Opened: true}},
+			Name:   "c",
+			Status: mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{Primary: "c-0", Opened: true}},
 		},
 		pods: map[string]*corev1.Pod{"c-0": pod("c-0"), "c-1": pod("c-1")},
 		observations: map[string]Observation{

@@ -152,7 +152,7 @@ func TestRecreatedClusterAdoptsRetainedVolumes(t *testing.T) {
 func (e *env) claimOfOthers(name string) *corev1.PersistentVolumeClaim {
 	e.t.Helper()
 	claim := &corev1.PersistentVolumeClaim{
-		ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name},
+		Namespace: e.key.Namespace, Name: name,
 		Spec: corev1.PersistentVolumeClaimSpec{
 			AccessModes: []corev1.PersistentVolumeAccessMode{corev1.ReadWriteOnce},
 			Resources:   corev1.VolumeResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("1Gi")}},
@@ -203,9 +203,7 @@ func TestDeleteLeavesSecretOfMySQLUser(t *testing.T) {
 	t.Parallel()
 	e := newEnv(t, 1)
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: e.key.Namespace, Name: "c-app", Labels: map[string]string{naming.LabelCluster: "c", naming.LabelUser: "c-app"},
-		},
+		Namespace: e.key.Namespace, Name: "c-app", Labels: map[string]string{naming.LabelCluster: "c", naming.LabelUser: "c-app"},
 		Data: map[string][]byte{"username": []byte("c-app"), "password": []byte("precious")},
 	}
 	e.create(secret)
@@ -386,7 +384,7 @@ func TestPausedClusterIsLeftAlone(t *testing.T) {
 func (e *env) storageClass(name string, expandable bool) {
 	e.t.Helper()
 	class := &storagev1.StorageClass{
-		ObjectMeta: metav1.ObjectMeta{Name: name}, Provisioner: "example.com/none", AllowVolumeExpansion: &expandable,
+		Name: name, Provisioner: "example.com/none", AllowVolumeExpansion: &expandable,
 	}
 	if err := e.api.Create(e.t.Context(), class); err != nil && !apierrors.IsAlreadyExists(err) {
 		e.t.Fatal(err)

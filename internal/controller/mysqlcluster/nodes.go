@@ -10,8 +10,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/event"
 	"sigs.k8s.io/controller-runtime/pkg/handler"
@@ -29,9 +27,9 @@ func TrimNode(object any) (any, error) {
 		return object, nil // the cache also passes tombstones of deleted nodes
 	}
 	return &corev1.Node{
-		TypeMeta:   node.TypeMeta,
-		ObjectMeta: metav1.ObjectMeta{Name: node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion},
-		Spec:       corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
+		TypeMeta: node.TypeMeta,
+		Name:     node.Name, UID: node.UID, ResourceVersion: node.ResourceVersion,
+		Spec: corev1.NodeSpec{Unschedulable: node.Spec.Unschedulable, Taints: node.Spec.Taints},
 	}, nil
 }
 
@@ -61,9 +59,9 @@ func (r *Reconciler) toClustersOn() handler.EventHandler {
 		var out []reconcile.Request
 		for i := range list.Items {
 			if pod := &list.Items[i]; pod.Spec.NodeName == node.GetName() {
-				out = append(out, reconcile.Request{NamespacedName: types.NamespacedName{
+				out = append(out, reconcile.Request{
 					Namespace: pod.Namespace, Name: pod.Labels[naming.LabelCluster],
-				}})
+				})
 			}
 		}
 		return out

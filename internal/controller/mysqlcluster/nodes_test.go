@@ -27,7 +27,7 @@ import (
 // node returns the node of an instance, and creates it if necessary.
 func (e *env) node(instance string) *corev1.Node {
 	e.t.Helper()
-	node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: e.key.Namespace + "-" + instance}}
+	node := &corev1.Node{Name: e.key.Namespace + "-" + instance}
 	if err := e.api.Create(e.t.Context(), node); err != nil && !apierrors.IsAlreadyExists(err) {
 		e.t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func TestNodeState(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			node := &corev1.Node{ObjectMeta: metav1.ObjectMeta{Name: "n"}, Spec: test.spec}
+			node := &corev1.Node{Name: "n", Spec: test.spec}
 			trimmed, err := TrimNode(node)
 			if err != nil {
 				t.Fatal(err)
@@ -102,12 +102,12 @@ func TestNodeState(t *testing.T) {
 
 // onNode returns a scope with one instance whose pod and status name the same node.
 func onNode(now time.Time) *scope {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Name: "c-0"}}
+	pod := &corev1.Pod{Name: "c-0"}
 	pod.Spec.NodeName = "n"
 	return &scope{
 		cluster: &mysqlv1.MySQLCluster{
-			ObjectMeta: metav1.ObjectMeta{Name: "c"},
-			Status:     mysqlv1.MySQLClusterStatus{Instances: []mysqlv1.InstanceStatus{{Name: "c-0", Node: "n"}}},
+			Name:   "c",
+			Status: mysqlv1.MySQLClusterStatus{Instances: []mysqlv1.InstanceStatus{{Name: "c-0", Node: "n"}}},
 		},
 		now: now, pods: map[string]*corev1.Pod{"c-0": pod}, seen: seenSince(now.Add(-time.Hour)),
 		observations: map[string]Observation{"c-0": {Snapshot: &wire.Snapshot{}, Received: now}},
@@ -273,7 +273,7 @@ func TestObservationWithBrokenStreamIsNotLive(t *testing.T) {
 // Closing the stream when the pod object disappears would interrupt the switchover that its deletion started.
 func TestForceDeletedInstanceIsTrackedUntilUnreachable(t *testing.T) {
 	e := readyCluster(t, 2)
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "c-0"}}
+	pod := &corev1.Pod{Namespace: e.key.Namespace, Name: "c-0"}
 	e.must(e.api.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
 	s, err := e.r.load(t.Context(), ctrl.Request{NamespacedName: e.key})
 	e.must(err)

@@ -252,7 +252,7 @@ func TestNetworkPolicyOpensNothingThatAnotherOneRestricts(t *testing.T) {
 		}
 	}
 	policy := func(name string, kind networkingv1.PolicyType, pods map[string]string) *networkingv1.NetworkPolicy {
-		p := &networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: name}}
+		p := &networkingv1.NetworkPolicy{Namespace: e.key.Namespace, Name: name}
 		p.Spec.PolicyTypes, p.Spec.PodSelector.MatchLabels = []networkingv1.PolicyType{kind}, pods
 		e.create(p)
 		return p
@@ -314,7 +314,7 @@ func TestNetworkPolicyCanBeNarrowedAndDisabled(t *testing.T) {
 	if err := e.api.Get(t.Context(), e.key, &networkingv1.NetworkPolicy{}); !apierrors.IsNotFound(err) {
 		t.Fatalf("reading the disabled policy gives %v", err)
 	}
-	e.create(&networkingv1.NetworkPolicy{ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "c"}})
+	e.create(&networkingv1.NetworkPolicy{Namespace: e.key.Namespace, Name: "c"})
 	e.mustSettle()
 	fetch(e, "c", &networkingv1.NetworkPolicy{}) // the user's own policy stays
 }

@@ -63,7 +63,7 @@ func TestRefusedPodIsQuotedInTheCondition(t *testing.T) {
 	e := restrictedCluster(t, `,"securityContext":{"allowPrivilegeEscalation":true}`)
 	set := fetch(e, "c", &appsv1.StatefulSet{})
 	e.create(&corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: set.Namespace, Name: "refusal"},
+		Namespace: set.Namespace, Name: "refusal",
 		InvolvedObject: corev1.ObjectReference{Kind: "StatefulSet", Namespace: set.Namespace, Name: set.Name, UID: set.UID},
 		Type:           corev1.EventTypeWarning, Reason: reasonFailedCreate, Message: refusal,
 	})

@@ -133,17 +133,17 @@ func TestPodToReplace(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			s := &scope{
-				cluster: &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "c"}},
+				cluster: &mysqlv1.MySQLCluster{Name: "c"},
 				set: &appsv1.StatefulSet{
-					ObjectMeta: metav1.ObjectMeta{Generation: 2},
+					Generation: 2,
 					Status:     appsv1.StatefulSetStatus{ObservedGeneration: 2, UpdateRevision: "new"},
 				},
 				pods: map[string]*corev1.Pod{},
 			}
 			for name, revision := range map[string]string{"c-0": "new", "c-1": "old", "c-2": "old"} {
-				s.pods[name] = &corev1.Pod{ObjectMeta: metav1.ObjectMeta{
+				s.pods[name] = &corev1.Pod{
 					Name: name, Labels: map[string]string{appsv1.ControllerRevisionHashLabelKey: revision},
-				}}
+				}
 			}
 			test.change(s)
 			if got := rollout.Next(rolloutView(s)).Instance; got != test.want {

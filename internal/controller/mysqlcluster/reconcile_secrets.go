@@ -12,7 +12,6 @@ import (
 
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -134,9 +133,9 @@ func (c clusterSecrets) Adopt(ctx context.Context, secret *corev1.Secret, keys [
 // passwords that the first has already given to the instances.
 func (c clusterSecrets) Create(ctx context.Context, name string, data map[string][]byte) error {
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.s.cluster.Namespace, Name: name, Labels: resources.Labels(c.s.cluster)},
-		Type:       corev1.SecretTypeOpaque,
-		Data:       data,
+		Namespace: c.s.cluster.Namespace, Name: name, Labels: resources.Labels(c.s.cluster),
+		Type: corev1.SecretTypeOpaque,
+		Data: data,
 	}
 	resources.Inherited(c.s.cluster).SetOn(secret)
 	if err := c.r.Client.Create(ctx, secret, client.FieldOwner(naming.OwnerCluster)); err != nil {

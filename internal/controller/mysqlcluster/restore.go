@@ -169,8 +169,8 @@ func (r *Reconciler) withRestoredApplication(ctx context.Context, s *scope) (res
 		return in, err
 	}
 	in.Cluster = s.cluster.DeepCopy()
-	in.Cluster.Status.Origin = &mysqlv1.OriginStatus{RestorePoint: mysqlv1.RestorePoint{
+	in.Cluster.Status.Origin = &mysqlv1.OriginStatus{
 		Database: string(live.Data[naming.KeyAppDatabase]), Owner: string(live.Data[naming.KeyAppUsername]),
-	}}
+	}
 	return in, nil
 }

@@ -318,7 +318,7 @@ func TestVolumeReplacementKeepsEnoughCopies(t *testing.T) {
 			e := readyCluster(t, replicas)
 			e.sim.grow(3)
 			e.reportUsage(100 << 20)
-			class := &storagev1.StorageClass{ObjectMeta: metav1.ObjectMeta{Name: e.key.Namespace}, Provisioner: "example.com/disk"}
+			class := &storagev1.StorageClass{Name: e.key.Namespace, Provisioner: "example.com/disk"}
 			e.create(class)
 			before := e.get().Status.HA
 			e.edit(func(c *mysqlv1.MySQLCluster) {

@@ -16,7 +16,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/yaml"
 
@@ -130,7 +129,7 @@ func editedCluster(t *testing.T, path, value string) *mysqlv1.MySQLCluster {
 	}
 	text, err := json.Marshal(spec)
 	noError(t, err)
-	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: clusterName}}
+	cluster := &mysqlv1.MySQLCluster{Namespace: "shop", Name: clusterName}
 	noError(t, yaml.UnmarshalStrict(text, &cluster.Spec))
 	return cluster
 }

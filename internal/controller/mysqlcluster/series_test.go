@@ -57,7 +57,7 @@ func TestSeriesChangeIsComparedWithTheData(t *testing.T) {
 }
 
 func TestFailedBackupBlocksTheUpgrade(t *testing.T) {
-	backup := &mysqlv1.MySQLBackup{ObjectMeta: metav1.ObjectMeta{Name: "before"}}
+	backup := &mysqlv1.MySQLBackup{Name: "before"}
 	if got := backupChecks(backup); got.Gate == "" || got.PreflightFailed != "" {
 		t.Errorf("an unfinished backup: %+v", got)
 	}

@@ -22,8 +22,8 @@ func TestLastGoodServerCertificateOutlivesItsSecret(t *testing.T) {
 	c, ca := e.cluster(1), userca.Root(t, "user", e.clock.Now())
 	leaf := ca.Issue(t, "db.example.com")
 	secret := &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: "server"},
-		Data:       map[string][]byte{"tls.crt": leaf.CertPEM, "tls.key": leaf.KeyPEM, "ca.crt": ca.CertPEM},
+		Namespace: c.Namespace, Name: "server",
+		Data: map[string][]byte{"tls.crt": leaf.CertPEM, "tls.key": leaf.KeyPEM, "ca.crt": ca.CertPEM},
 	}
 	holds := func(name, key string, want []byte) bool {
 		stored := &corev1.Secret{}

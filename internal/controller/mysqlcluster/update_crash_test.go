@@ -25,7 +25,7 @@ func TestCanaryThatIsAlreadyRestartingHasCrashed(t *testing.T) {
 		{rollout.PhaseCanary, soakEnd, "db-1", 1, true},      // it stopped responding before it exited
 		{rollout.PhaseCanary, time.Time{}, "db-1", 1, false}, // after a clone
 	} {
-		i, p := rollout.Instance{Name: c.name}, rollout.Progress{Phase: c.phase, Current: rollout.Current{Instance: "db-1", SoakEnd: c.soakEnd}}
+		i, p := rollout.Instance{Name: c.name}, rollout.Progress{Phase: c.phase, Instance: "db-1", SoakEnd: c.soakEnd}
 		addReportedFacts(&wire.Snapshot{State: wire.State_STATE_STARTING, MysqldExits: c.exits}, p, &i)
 		if crashed := i.Crash != ""; crashed != c.crashed {
 			t.Errorf("%+v: the crash is %q", c, i.Crash)

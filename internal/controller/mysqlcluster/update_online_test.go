@@ -54,8 +54,8 @@ func newResizing(t *testing.T) *resizing {
 		return []corev1.Container{{Name: name, Image: "mysql", Resources: guaranteed("2Gi")}}
 	}
 	z := &resizing{Instances: e.r.Instances, e: e, deadline: e.clock.Now().Add(time.Hour), pod: &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: e.key.Namespace, Name: "c-0"},
-		Spec:       corev1.PodSpec{InitContainers: container(naming.ContainerInstall), Containers: container(naming.ContainerMySQL)},
+		Namespace: e.key.Namespace, Name: "c-0",
+		Spec: corev1.PodSpec{InitContainers: container(naming.ContainerInstall), Containers: container(naming.ContainerMySQL)},
 	}}
 	e.r.Instances = z
 	e.create(z.pod)

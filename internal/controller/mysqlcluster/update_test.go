@@ -207,7 +207,7 @@ func TestClusterWithAnUnsupportedManagerOnlyRestartsOnRequest(t *testing.T) {
 
 // Without its revision, a read replica that is updated after the members would be restarted for an online change.
 func TestRevisionOfAReadReplicaIsKept(t *testing.T) {
-	pod := &corev1.Pod{ObjectMeta: metav1.ObjectMeta{Annotations: map[string]string{naming.AnnotationRevision: "old"}}}
+	pod := &corev1.Pod{Annotations: map[string]string{naming.AnnotationRevision: "old"}}
 	s := &scope{cluster: &mysqlv1.MySQLCluster{}, readPods: map[string]*corev1.Pod{"c--read-0": pod}}
 	s.cluster.Status.Rollout = &mysqlv1.RolloutStatus{Revisions: []mysqlv1.RevisionStatus{{Name: "old"}, {Name: "unused"}}}
 	if got := referencedRevisions(s, rollout.Progress{}); len(got) != 2 || got[0].Name != "old" {

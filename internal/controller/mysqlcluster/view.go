@@ -4,9 +4,9 @@ package mysqlcluster
 
 import (
 	"time"
+	"uuid"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -29,7 +29,7 @@ func observedView(s *scope) planner.View {
 		Now:             s.now,
 		Spec:            viewSpec(s.cluster),
 		HA:              convert.HAToPlanner(s.ha()),
-		NewUID:          string(uuid.NewUUID()),
+		NewUID:          uuid.NewV4().String(),
 		Request:         readRequest(s.cluster),
 		Final:           finalHistory(s.cluster),
 		UnreachableNode: s.partitionedNode,

@@ -140,7 +140,7 @@ func (r *Reconciler) runChecks(ctx context.Context) {
 // checkProgress runs the planner without acting, and triggers a reconcile unless the cluster is still steady. A
 // reconcile also builds and compares every child object, which is too costly to do every second for every cluster.
 func (r *Reconciler) checkProgress(ctx context.Context, key types.NamespacedName) {
-	if r.triage.postpone(key, instances.Change{Key: instances.Key{Namespace: key.Namespace, Cluster: key.Name}, Progress: true}) {
+	if r.triage.postpone(key, instances.Change{Namespace: key.Namespace, Cluster: key.Name, Progress: true}) {
 		return
 	}
 	s, err := r.planReadOnly(ctx, key)

@@ -14,7 +14,6 @@ import (
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client"
@@ -59,7 +58,7 @@ func (w *world) applied(t *testing.T, name, spec string) (*mysqlv1.MySQLUser, st
 }
 
 func (w *world) cluster() *mysqlv1.MySQLCluster {
-	return &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
+	return &mysqlv1.MySQLCluster{Namespace: w.namespace, Name: "db"}
 }
 
 // closePrimary returns when the controller of a user has seen that there is no primary. failOver opens one.

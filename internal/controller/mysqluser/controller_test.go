@@ -12,7 +12,6 @@ import (
 	"google.golang.org/grpc/status"
 	corev1 "k8s.io/api/core/v1"
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -223,7 +222,7 @@ func (w *world) testAdoption(t *testing.T, g *gomega.WithT) {
 	user = w.user(t, "old", `passwordGracePeriod: 0s`)
 	w.check(t, "old")
 	g.Expect(w.secret(t, "old", "password")).To(gomega.Equal(password))
-	must(t, w.Delete(t.Context(), &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "old-generated-password"}}))
+	must(t, w.Delete(t.Context(), &corev1.Secret{Namespace: w.namespace, Name: "old-generated-password"}))
 	eventually(t, func() error { return w.as(t, "old", password, "DO 1") }).ShouldNot(gomega.Succeed())
 	g.Expect(w.as(t, "old", w.secret(t, "old", "password"), "DO 1")).To(gomega.Succeed())
 	w.remove(t, user)
@@ -294,7 +293,7 @@ func (w *world) testSecrets(t *testing.T, g *gomega.WithT) {
 		"other-internal": {naming.LabelCluster: "other"},
 	} {
 		must(t, w.Create(t.Context(), &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name, Labels: labels}, StringData: map[string]string{"password": "reserved"},
+			Namespace: w.namespace, Name: name, Labels: labels, StringData: map[string]string{"password": "reserved"},
 		}))
 		must(t, w.patch(t, user, `{"spec":{"passwordSecretRef":{"name":"`+name+`"}}}`))
 		w.reports(t, user, mysqlv1.ReasonInvalidSpec)
@@ -322,7 +321,7 @@ func (w *world) testUnavailableCluster(t *testing.T, g *gomega.WithT) {
 	w.reports(t, user, mysqlv1.ReasonApplied)
 	w.reports(t, database, mysqlv1.ReasonApplied)
 
-	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
+	cluster := &mysqlv1.MySQLCluster{Namespace: w.namespace, Name: "db"}
 	must(t, w.patch(t, cluster, `{"metadata":{"annotations":{"mysql.keelson.dev/paused":"true"}}}`))
 	w.reports(t, user, mysqlv1.ReasonWaitingForCluster)
 	must(t, w.Delete(t.Context(), database))
@@ -339,7 +338,7 @@ func (w *world) testUninstallation(t *testing.T, g *gomega.WithT) {
 	user := w.user(t, "kept", `grants: [{privileges: [ALL], database: kept}]`)
 	w.reports(t, database, mysqlv1.ReasonApplied)
 	w.reports(t, user, mysqlv1.ReasonApplied)
-	w.remove(t, &apiextensionsv1.CustomResourceDefinition{ObjectMeta: metav1.ObjectMeta{Name: "mysqldatabases.mysql.keelson.dev"}})
+	w.remove(t, &apiextensionsv1.CustomResourceDefinition{Name: "mysqldatabases.mysql.keelson.dev"})
 	w.remove(t, user)
 	g.Expect(w.as(t, "kept", w.secret(t, "kept", "password"), "USE kept")).To(gomega.Succeed())
 }

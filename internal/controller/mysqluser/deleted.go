@@ -45,7 +45,7 @@ func setupDropper(mgr ctrl.Manager, k kind) error {
 		if !internal || secret.GetAnnotations()[naming.AnnotationDeletedUsers] == "" {
 			return nil
 		}
-		return []ctrl.Request{{NamespacedName: client.ObjectKey{Namespace: secret.GetNamespace(), Name: name}}}
+		return []ctrl.Request{{Namespace: secret.GetNamespace(), Name: name}}
 	})
 	changed := predicate.Or(sqlobject.PrimaryChanged(), predicate.Predicate(predicate.Funcs{UpdateFunc: openingChanged}))
 	b := ctrl.NewControllerManagedBy(mgr).Named("deleteduser").

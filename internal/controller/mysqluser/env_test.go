@@ -306,7 +306,7 @@ func (w *world) check(t *testing.T, name string) {
 
 func (w *world) setSecret(t *testing.T, name, key, value string) {
 	t.Helper()
-	secret := &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: name}}
+	secret := &corev1.Secret{Namespace: w.namespace, Name: name}
 	_, err := ctrl.CreateOrUpdate(t.Context(), w, secret, func() error {
 		secret.Data = map[string][]byte{key: []byte(value)}
 		return nil

@@ -63,7 +63,7 @@ func (w *world) testInitialSQLOfDatabase(t *testing.T, g *gomega.WithT) {
 
 	w.setSecret(t, "files", "2.sql", "DO 1;\nCREATE DATABASE shopXeu")
 	must(t, w.Create(t.Context(), &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "files"},
+		Namespace: w.namespace, Name: "files",
 		Data:       map[string]string{"1.sql": "CREATE TABLE t (n INT); CREATE VIEW v AS TABLE t", "README": "not SQL"},
 		BinaryData: map[string][]byte{"3.sql": []byte("UPDATE t SET n = n * 2")},
 	}))
@@ -105,7 +105,7 @@ func (w *world) testInitialSQLOfDatabase(t *testing.T, g *gomega.WithT) {
 
 func (w *world) testInitialSQLOfCluster(t *testing.T, g *gomega.WithT) {
 	t.Helper()
-	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
+	cluster := &mysqlv1.MySQLCluster{Namespace: w.namespace, Name: "db"}
 	change := func(spec, want string) {
 		t.Helper()
 		must(t, w.patch(t, cluster, `{"spec": {"initialSQL": `+spec+`}}`))

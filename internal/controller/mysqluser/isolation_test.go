@@ -64,7 +64,7 @@ func (w *world) testWithdrawalAtStandby(t *testing.T, g *gomega.WithT) {
 	w.reports(t, gray.user, mysqlv1.ReasonApplied)
 	for i, servers := range []string{`"instances":[{"name":"db-0"}]`, `"instances":null,"readReplicas":[{"name":"db-read-0"}]`} {
 		w.allow(t, allTeams)
-		cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}
+		cluster := &mysqlv1.MySQLCluster{Namespace: w.namespace, Name: "db"}
 		patch := fmt.Appendf(nil, `{"status":{"ha":{"following":true},%s}}`, servers)
 		must(t, w.Status().Patch(t.Context(), cluster, client.RawPatch("application/merge-patch+json", patch)))
 		w.reports(t, gold.user, mysqlv1.ReasonWaitingForCluster)

@@ -10,7 +10,7 @@ import (
 
 func TestFullRecordForgetsOnlyDeletionsThatWereCarriedOut(t *testing.T) {
 	large := func(name, timeline string) deletion {
-		return deletion{account: account{Name: name, Host: strings.Repeat("x", maxRecord/4)}, Timeline: timeline}
+		return deletion{Name: name, Host: strings.Repeat("x", maxRecord/4), Timeline: timeline}
 	}
 	list := deletions{large("pending", ""), large("oldest", "a"), large("newer", "a"), large("newest", "")}
 	text, err := list.encode()

@@ -9,7 +9,6 @@ import (
 
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
 
@@ -28,7 +27,7 @@ type team struct {
 func (w *world) newTeam(t *testing.T, name string) *team {
 	t.Helper()
 	m := &team{w: w, namespace: w.namespace + "-" + name, name: name}
-	must(t, w.Create(t.Context(), &corev1.Namespace{ObjectMeta: metav1.ObjectMeta{Name: m.namespace, Labels: map[string]string{"team": name}}}))
+	must(t, w.Create(t.Context(), &corev1.Namespace{Name: m.namespace, Labels: map[string]string{"team": name}}))
 	m.user = m.newUser(t, name, `grants: [{privileges: [ALL], database: `+name+`_db}]`)
 	m.database = m.newDatabase(t, name, `deletionPolicy: Delete, name: `+name+`_db`)
 	return m
@@ -78,7 +77,7 @@ func (w *world) allow(t *testing.T, entries string) {
 	t.Helper()
 	patch, err := yaml.YAMLToJSON([]byte(`spec: {allowedNamespaces: [` + entries + `]}`))
 	must(t, err)
-	must(t, w.patch(t, &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: w.namespace, Name: "db"}}, string(patch)))
+	must(t, w.patch(t, &mysqlv1.MySQLCluster{Namespace: w.namespace, Name: "db"}, string(patch)))
 }
 
 const allTeams = `{selector: {matchExpressions: [{key: team, operator: Exists}]}}`
@@ -189,8 +188,8 @@ func (m *team) cannotUseInitialSQL(t *testing.T, g *gomega.WithT, _ *team) {
 	t.Helper()
 	w := m.w
 	must(t, w.Create(t.Context(), &corev1.ConfigMap{
-		ObjectMeta: metav1.ObjectMeta{Namespace: m.namespace, Name: "copy"},
-		Data:       map[string]string{"1.sql": "CREATE DEFINER = blue PROCEDURE p() TABLE blue_db.t;\nCALL p()"},
+		Namespace: m.namespace, Name: "copy",
+		Data: map[string]string{"1.sql": "CREATE DEFINER = blue PROCEDURE p() TABLE blue_db.t;\nCALL p()"},
 	}))
 	w.setSecret(t, "platform-files", "1.sql", "DO 1")
 	w.mysqld.Query(t, "SET GLOBAL partial_revokes = ON")

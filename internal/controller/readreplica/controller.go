@@ -94,7 +94,7 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.Client.Get(ctx, request.NamespacedName, cluster); err != nil {
 		return kube.From(client.IgnoreNotFound(err)).Result()
 	}
-	s := &scope{State: clusterstate.State{Cluster: cluster, Now: r.Clock.Now()}}
+	s := &scope{Cluster: cluster, Now: r.Clock.Now()}
 	if err := r.observeReadReplicas(ctx, s); err != nil {
 		return kube.Retry(err).Result()
 	}

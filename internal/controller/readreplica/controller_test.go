@@ -10,7 +10,6 @@ import (
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	kubeevents "k8s.io/client-go/tools/events"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -48,7 +47,7 @@ func must(t *testing.T, err error) {
 // bootstrapped creates what the cluster controller leaves of a cluster with one member and one desired read replica.
 func bootstrapped(t *testing.T, r *Reconciler) *mysqlv1.MySQLCluster {
 	t.Helper()
-	c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db"}}
+	c := &mysqlv1.MySQLCluster{Namespace: server.Namespace(t), Name: "db"}
 	c.Spec.Version, c.Spec.Replicas, c.Spec.ReadReplicas = "9.7.4", new(int32(1)), 1
 	c.Spec.Storage.Size = resource.MustParse("3Gi")
 	must(t, r.Client.Create(t.Context(), c))
@@ -83,8 +82,8 @@ func TestReadReplicaGetsItsPVCAndPodAfterItsCertificate(t *testing.T) {
 	reconcile("waiting for its certificate")
 
 	must(t, api.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretTLS(c.Name)},
-		Data:       map[string][]byte{naming.CertKey(name): []byte("certificate")},
+		Namespace: c.Namespace, Name: naming.SecretTLS(c.Name),
+		Data: map[string][]byte{naming.CertKey(name): []byte("certificate")},
 	}))
 	reconcile("waiting for the StatefulSet to create its pod")
 	claim, set := &corev1.PersistentVolumeClaim{}, &appsv1.StatefulSet{}

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	kubeevents "k8s.io/client-go/tools/events"
 	clocktesting "k8s.io/utils/clock/testing"
@@ -51,13 +50,13 @@ func TestRemovalRetainsPVCWithDiscardedTransactions(t *testing.T) {
 		return claim.Annotations[naming.AnnotationRetained]
 	}
 	must(t, api.Create(t.Context(), &corev1.Secret{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: naming.SecretTLS(c.Name)},
-		Data:       map[string][]byte{naming.CertKey(name): []byte("certificate")},
+		Namespace: c.Namespace, Name: naming.SecretTLS(c.Name),
+		Data: map[string][]byte{naming.CertKey(name): []byte("certificate")},
 	}))
 	reconcile()
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: c.Namespace, Name: name, Labels: claim.Labels},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
+		Namespace: c.Namespace, Name: name, Labels: claim.Labels,
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
 	}
 	must(t, api.Create(t.Context(), pod))
 	const file = "7-i-binlog.000001"

@@ -66,7 +66,7 @@ func TestReadReplicaGetsTheNewManagerAfterTheMembers(t *testing.T) {
 	} {
 		c := &mysqlv1.MySQLCluster{}
 		c.Name, c.Spec.Replicas, c.Spec.UpdateStrategy.OperatorUpgrade = "c", new(int32(1)), test.mode
-		s := &scope{State: clusterstate.State{Cluster: c, Set: set, Pods: map[string]*corev1.Pod{"c-0": pod(test.member)}}, readSet: set}
+		s := &scope{Cluster: c, Set: set, Pods: map[string]*corev1.Pod{"c-0": pod(test.member)}, readSet: set}
 		if got := s.needsNewManager(pod(test.replica)); got != test.want {
 			t.Errorf("%+v: got %t", test, got)
 		}

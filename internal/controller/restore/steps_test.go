@@ -173,7 +173,7 @@ func TestRecoveryIsRetriedAfterAPermanentFailure(t *testing.T) {
 }
 
 func TestMySQLRestoreThatCannotStartFails(t *testing.T) {
-	restore := &mysqlv1.MySQLRestore{ObjectMeta: metav1.ObjectMeta{UID: "new"}}
+	restore := &mysqlv1.MySQLRestore{UID: "new"}
 	upgrading := &mysqlv1.MySQLCluster{Spec: mysqlv1.MySQLClusterSpec{Version: "8.4.2"}}
 	good := revision.Of(upgrading)
 	upgrading.Spec.Version, upgrading.Status.HA = "9.7.4", &mysqlv1.HAStatus{Bootstrapped: true}

@@ -19,7 +19,6 @@ import (
 	policyv1 "k8s.io/api/policy/v1"
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
@@ -216,8 +215,8 @@ func TestReplicaCountIsLeftToTheAutoscaler(t *testing.T) {
 func TestServiceOfAnotherApplicationIsLeftAlone(t *testing.T) {
 	f := newFixture(t)
 	other := &corev1.Service{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "db-router"},
-		Spec:       corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
+		Namespace: f.cluster.Namespace, Name: "db-router",
+		Spec: corev1.ServiceSpec{Ports: []corev1.ServicePort{{Port: 80}}},
 	}
 	f.must(f.api.Create(t.Context(), other))
 	version := other.ResourceVersion
@@ -235,8 +234,8 @@ func TestInstancesLearnTheSelectionOfTheReadService(t *testing.T) {
 	const reason = mysqlv1.ReasonRouterUnavailable
 	f := newFixture(t)
 	pod := &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: f.cluster.Namespace, Name: "db-1", Labels: resources.Labels(f.cluster)},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
+		Namespace: f.cluster.Namespace, Name: "db-1", Labels: resources.Labels(f.cluster),
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql", Image: "mysql"}}},
 	}
 	f.must(f.api.Create(t.Context(), pod))
 	for _, step := range []struct {

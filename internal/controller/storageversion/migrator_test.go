@@ -13,7 +13,6 @@ import (
 	apiextensionsv1 "k8s.io/apiextensions-apiserver/pkg/apis/apiextensions/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/util/retry"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
@@ -40,7 +39,7 @@ func TestObjectsOfANewerOperatorAreRefused(t *testing.T) {
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
 			crd := &apiextensionsv1.CustomResourceDefinition{
-				ObjectMeta: metav1.ObjectMeta{Name: naming.ClusterCRD},
+				Name: naming.ClusterCRD,
 				Spec: apiextensionsv1.CustomResourceDefinitionSpec{
 					Group: mysqlv1.GroupVersion.Group, Names: apiextensionsv1.CustomResourceDefinitionNames{Kind: "MySQLCluster"},
 				},
@@ -59,7 +58,7 @@ func TestObjectsOfANewerOperatorAreRefused(t *testing.T) {
 func newCluster(t *testing.T, c client.Client, namespace string) *mysqlv1.MySQLCluster {
 	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"},
+		Namespace: namespace, GenerateName: "a-",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi"), StorageClassName: new("fast")},
 		},

@@ -96,8 +96,8 @@ func TestConditionFollowsFirstAndLastOperation(t *testing.T) {
 	namespace := server.Namespace(t)
 	for _, name := range []string{"a", "b"} {
 		cluster := &mysqlv1.MySQLCluster{
-			ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-			Spec:       mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
+			Namespace: namespace, Name: name,
+			Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
 		}
 		if err := server.Client(t).Create(t.Context(), cluster); err != nil {
 			t.Fatal(err)

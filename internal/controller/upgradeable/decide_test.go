@@ -18,7 +18,7 @@ var now = time.Date(2026, 1, 2, 3, 4, 5, 0, time.UTC)
 type change func(*mysqlv1.MySQLCluster)
 
 func newCluster(name string, changes ...change) mysqlv1.MySQLCluster {
-	cluster := mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name}}
+	cluster := mysqlv1.MySQLCluster{Namespace: "shop", Name: name}
 	cluster.Status.HA = &mysqlv1.HAStatus{Bootstrapped: true, Opened: true}
 	set(mysqlv1.ConditionAvailable, metav1.ConditionTrue)(&cluster)
 	set(mysqlv1.ConditionProgressing, metav1.ConditionFalse)(&cluster)

@@ -13,7 +13,6 @@ import (
 	"github.com/go-logr/logr"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/client-go/util/retry"
 	"k8s.io/utils/clock"
@@ -110,9 +109,9 @@ func (k *Keeper) tryEnsureSecret(ctx context.Context) (content, error) {
 		return content{}, err
 	case missing:
 		live = &corev1.Secret{
-			ObjectMeta: metav1.ObjectMeta{Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{
+			Namespace: key.Namespace, Name: key.Name, Labels: map[string]string{
 				naming.LabelAppName: "mysql-operator", naming.LabelAppManagedBy: naming.AppManagedBy,
-			}},
+			},
 			Type: corev1.SecretTypeTLS, Data: data,
 		}
 		if err := k.Client.Create(ctx, live, client.FieldOwner(naming.OwnerWebhook)); err != nil {

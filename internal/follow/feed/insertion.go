@@ -8,8 +8,7 @@ import (
 	"slices"
 	"sync"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -42,7 +41,7 @@ func (f *Feed) InsertAt(point gtid.Set) *Insertion {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if f.inserted.Number == 0 {
-		f.inserted.UUID = uuid.MustParse(InsertedPrefix + uuid.NewString()[len(InsertedPrefix):])
+		f.inserted.UUID = uuid.MustParse(InsertedPrefix + uuid.NewV4().String()[len(InsertedPrefix):])
 	}
 	in := &Insertion{feed: f, point: point, first: f.inserted, committed: f.inserted.Number, added: make(chan struct{})}
 	in.first.Number++

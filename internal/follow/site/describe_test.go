@@ -48,7 +48,7 @@ func TestHandoverWaitsIfTheStandbyHasJustCommitted(t *testing.T) {
 func TestPromotedSiteNamesLeftoversUntilTheyAreGone(t *testing.T) {
 	w := newWorld().settle()
 	record := func(name string, result mysqlv1.AutopilotResult) mysqlv1.AutopilotRecord {
-		return mysqlv1.AutopilotRecord{AutopilotChange: mysqlv1.AutopilotChange{Job: mysqlv1.JobIndexes, To: name}, Result: result}
+		return mysqlv1.AutopilotRecord{Job: mysqlv1.JobIndexes, To: name, Result: result}
 	}
 	w.east.c.Status.Autopilot = &mysqlv1.AutopilotStatus{Indexes: &mysqlv1.IndexesStatus{Creating: "building"}, History: []mysqlv1.AutopilotRecord{
 		record("retried", mysqlv1.AutopilotFailed), record("retried", "Kept"), record("stopped", mysqlv1.AutopilotFailed),

@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	"k8s.io/utils/ptr"
 
@@ -75,7 +74,7 @@ func (w *world) random() string {
 // create puts a new object over the site's volumes. Its server keeps running.
 func (w *world) create(n *node, sites *mysqlv1.SitesSpec) {
 	n.c = &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "db", UID: types.UID(w.random())}, Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Sites: sites},
+		Name: "db", UID: types.UID(w.random()), Spec: mysqlv1.MySQLClusterSpec{Version: "9.7.4", Sites: sites},
 		Status: mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{ClusterUID: sites.Self, Bootstrapped: true, Following: true}},
 	}
 }

@@ -143,7 +143,7 @@ func (s *service) owner() (string, error) {
 
 func userOf(r *wire.UserRequest) admin.User {
 	user := admin.User{
-		Account: admin.Account{Name: r.GetName(), Host: r.GetHost()}, MaxConnections: r.GetMaxConnections(), Expires: r.GetExpiresAt(),
+		Name: r.GetName(), Host: r.GetHost(), MaxConnections: r.GetMaxConnections(), Expires: r.GetExpiresAt(),
 		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(), Revision: r.GetRevision(), Grants: grantsOf(r.GetGrants()),
 	}
 	if published := r.GetPublishedPassword(); len(published) <= naming.MaxPassword {

@@ -56,7 +56,7 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 		"no files":                    {changes{full, func(f *facts) { f.files = nil }}, ""},
 	} {
 		f := facts{
-			hold: hold{enabled: true, archived: set("1-40")}, peers: []peer{{"db-1", set("1-40")}, {"db-2", set("1-40")}},
+			enabled: true, archived: set("1-40"), peers: []peer{{"db-1", set("1-40")}, {"db-2", set("1-40")}},
 			purgeConfigured: true, limitShare: true, sizeBytes: 1000, freeBytes: 600,
 			files: []file{{"1", 50, 3 * time.Hour}, {"2", 50, 2 * time.Hour}, {"3", 50, time.Hour}, {"4", 50, time.Minute}},
 			transactions: func(one file) (gtid.Set, bool) {

@@ -24,7 +24,7 @@ func (w *world) applyUser(name, published, password string) {
 	w.must(err)
 	defer s.Close()
 	_, err = s.ApplyUser(w.t.Context(), admin.User{
-		Account: admin.Account{Name: name, Host: "%"}, Published: published, Password: password, InGracePeriod: true,
+		Name: name, Host: "%", Published: published, Password: password, InGracePeriod: true,
 		Grants: []grants.Grant{{Privileges: []string{"SELECT"}, Database: database}},
 	})
 	w.must(err)

@@ -25,11 +25,11 @@ type snapshotter struct {
 }
 
 func (w *world) snapshotter() snapshotter {
-	return snapshotter{volumes: w.t.TempDir(), tasks: tasks{w: w, base: task.Task{
+	return snapshotter{volumes: w.t.TempDir(), w: w, base: task.Task{
 		Stores:    []task.Store{{Path: "local://backups", Mount: w.t.TempDir()}},
 		Namespace: namespace, Source: cluster, Timeline: plan.Timeline{ID: w.ha.uid, Created: time.Now()},
 		WorkDir: w.dir, Cluster: w.backupCluster(),
-	}}}
+	}}
 }
 
 // tell replaces the file atomically, as the kubelet does.

@@ -46,7 +46,7 @@ func TestInsightBenchmark(t *testing.T) {
 	w.configure(map[string]string{"performance_schema_digests_size": "10000"})
 	w.instances[benchPrimary].setup.Sampling = true
 	w.build(1)
-	b := &insightBench{backupBench: backupBench{w: w, rows: 10000}, n: w.instances[benchPrimary], interval: time.Duration(*insightSeconds) * time.Second}
+	b := &insightBench{w: w, rows: 10000, n: w.instances[benchPrimary], interval: time.Duration(*insightSeconds) * time.Second}
 	w.admin(benchPrimary).exec("CREATE USER " + benchUser + " IDENTIFIED BY '" + benchUser + "'")
 	w.admin(benchPrimary).exec("GRANT ALL ON " + database + ".* TO " + benchUser)
 	b.sysbench("oltp_read_only", "prepare", runOptions(1, b.rows, 0)...)

@@ -85,7 +85,7 @@ func TestHistorySurvivesARestart(t *testing.T) {
 	h := &history{Window: time.Minute}
 	now := fill(h, start, 70)
 	h.Detector.Observe(h.samples[69], []anomaly.Usage{{Query: signals.Query{Digest: "d"}, Calls: 1, Seconds: 1}}, h.Window)
-	h.Guard.Killed(guard.Target{Offender: signals.Offender{Rule: signals.LongQuery, Connection: 7}}, now)
+	h.Guard.Killed(guard.Target{Rule: signals.LongQuery, Connection: 7}, now)
 	h.Guard.Decide(nil, signals.Settings{Window: h.Window}, now)
 	data, err := h.encode()
 	must(t, err)

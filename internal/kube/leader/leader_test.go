@@ -9,7 +9,6 @@ import (
 
 	"github.com/google/go-cmp/cmp"
 	"github.com/prometheus/client_golang/prometheus"
-	"k8s.io/apimachinery/pkg/types"
 	"sigs.k8s.io/controller-runtime/pkg/controller/priorityqueue"
 	"sigs.k8s.io/controller-runtime/pkg/manager"
 	"sigs.k8s.io/controller-runtime/pkg/reconcile"
@@ -35,7 +34,7 @@ func TestQueueHoldsRequestsInOrderUntilNextTerm(t *testing.T) {
 		synctest.Wait() // the worker now waits for a request
 		role.End()
 		for priority, name := range []string{"routine", "failover"} {
-			q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{NamespacedName: types.NamespacedName{Name: name}})
+			q.AddWithOpts(priorityqueue.AddOpts{Priority: &priority}, reconcile.Request{Name: name})
 		}
 		if synctest.Wait(); len(handed) > 0 {
 			t.Fatalf("a standby reconciles %s", <-handed)

@@ -31,7 +31,7 @@ func TestCertificateOutlivesReplacedRelease(t *testing.T) {
 	}
 	secret := &corev1.Secret{ObjectMeta: object("service-cert", release("old", false))}
 	pod := &corev1.Pod{ObjectMeta: object("operator"), Spec: corev1.PodSpec{Volumes: []corev1.Volume{
-		{Name: certificateVolume, VolumeSource: corev1.VolumeSource{Secret: &corev1.SecretVolumeSource{SecretName: secret.Name}}},
+		{Name: certificateVolume, Secret: &corev1.SecretVolumeSource{SecretName: secret.Name}},
 	}}}
 	c := fake.NewClientBuilder().WithScheme(scheme).
 		WithObjects(secret, pod, &apiv2.OperatorCondition{ObjectMeta: object("new", release("new", true))}).Build()

@@ -69,7 +69,7 @@ func (c Client) named(name string) *unstructured.Unstructured {
 func absent(err error) bool { return apierrors.IsNotFound(err) || meta.IsNoMatchError(err) }
 
 func observe(o *unstructured.Unstructured) Snapshot {
-	s := Snapshot{SnapshotState: task.SnapshotState{Name: o.GetName()}, object: o}
+	s := Snapshot{Name: o.GetName(), object: o}
 	if o.GetDeletionTimestamp() != nil {
 		return s
 	}

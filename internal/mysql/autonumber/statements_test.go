@@ -28,7 +28,7 @@ func TestNoteFindsTablesWhoseRowsWereNumbered(t *testing.T) {
 	} {
 		var pending []Table
 		for text := range strings.SplitSeq(statements, ";") {
-			pending = Note(pending, binlog.Statement{GTID: "u:1", Query: binlog.Query{Database: "app", Text: text}})
+			pending = Note(pending, binlog.Statement{GTID: "u:1", Database: "app", Text: text})
 		}
 		var got []string
 		for _, p := range pending {
@@ -46,7 +46,7 @@ func TestNoteRecordsWhetherTheKeysAreUnchanged(t *testing.T) {
 		"ALTER TABLE t MODIFY id INT AUTO_INCREMENT PRIMARY KEY":            false,
 		"ALTER TABLE t ADD id SERIAL":                                       false,
 	} {
-		if got := Note(nil, binlog.Statement{Query: binlog.Query{Text: text}}); len(got) != 1 || got[0].SameKeys != want {
+		if got := Note(nil, binlog.Statement{Text: text}); len(got) != 1 || got[0].SameKeys != want {
 			t.Errorf("after %q, pending are %+v, want SameKeys %v", text, got, want)
 		}
 	}
@@ -58,7 +58,7 @@ func TestNoteReadsQuotesInTheModeOfTheStatement(t *testing.T) {
 		`ALTER TABLE t ADD a INT COMMENT 'C:\', ADD id SERIAL COMMENT 'key'`:      {NoBackslashEscapes: true},
 		`ALTER TABLE "t" ADD "a\" INT, ADD id SERIAL, ADD "b" INT`:                {ANSIQuotes: true},
 	} {
-		if got := Note(nil, binlog.Statement{Query: binlog.Query{Text: text, Mode: mode}}); len(got) != 1 || got[0].Name != "t" {
+		if got := Note(nil, binlog.Statement{Text: text, Mode: mode}); len(got) != 1 || got[0].Name != "t" {
 			t.Errorf("after %q, pending are %+v", text, got)
 		}
 	}

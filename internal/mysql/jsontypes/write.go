@@ -29,7 +29,7 @@ type Document struct {
 
 // Build takes the text of a document and the result of Query.
 func Build(text, types []byte) Document {
-	d, e := Document{Unknown: types == nil}, editor{scanner: scanner{text: escapeLineBreaks(text), steps: make([]step, 0, 4)}}
+	d, e := Document{Unknown: types == nil}, editor{text: escapeLineBreaks(text), steps: make([]step, 0, 4)}
 	for e.next() {
 		kind := d.writableType(e.typeIn(types), e.value())
 		if isParsedAs(kind, e.value()) {
@@ -56,7 +56,7 @@ func Canonical(text, types []byte) (canonicalText, canonicalTypes []byte) {
 	if types != nil && !bytes.ContainsAny(types, string(typeDouble)+string(typeTimestamp)+string(typeOpaque)) {
 		return text, types
 	}
-	d, e := Document{}, editor{scanner: scanner{text: escapeLineBreaks(text)}}
+	d, e := Document{}, editor{text: escapeLineBreaks(text)}
 	canonicalTypes = bytes.Clone(types)
 	for e.next() {
 		kind := d.writableType(e.typeIn(types), e.value())

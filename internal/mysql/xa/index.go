@@ -123,7 +123,7 @@ func (g Guard) withdraw() error {
 func replace(path string, data []byte) error {
 	directory := filepath.Dir(path)
 	temporary := filepath.Join(directory, "xa-recovery.tmp")
-	err := os.WriteFile(temporary, data, 0o640) //nolint:gosec // as mysqld's own files
+	err := os.WriteFile(temporary, data, 0o640) // as mysqld's own files
 	if err == nil {
 		err = syncPath(temporary)
 	}

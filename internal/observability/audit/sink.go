@@ -89,7 +89,7 @@ func NewSink(config SinkConfig, proxy func(*http.Request) (*url.URL, error)) (*S
 	if err := config.Validate(); err != nil {
 		return nil, err
 	}
-	endpoint, err := url.JoinPath(config.URL, config.Index, "_bulk")
+	endpoint, err := url.JoinPath(config.URL, config.Index, "_bulk") //nolint:gosec // Validate accepts only an index name
 	if err != nil {
 		return nil, fmt.Errorf("build the sink's URL: %w", err)
 	}

@@ -24,8 +24,8 @@ var (
 
 func newPod(ready corev1.ConditionStatus, restarts int, state corev1.ContainerState) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Name: "db-0", UID: "p"},
-		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql"}}},
+		Name: "db-0", UID: "p",
+		Spec: corev1.PodSpec{Containers: []corev1.Container{{Name: "mysql"}}},
 		Status: corev1.PodStatus{
 			Conditions:        []corev1.PodCondition{{Type: corev1.PodReady, Status: ready, LastTransitionTime: metav1.NewTime(start)}},
 			ContainerStatuses: []corev1.ContainerStatus{{Name: "mysql", RestartCount: int32(restarts), State: state}},

@@ -9,7 +9,6 @@ import (
 	"unicode/utf8"
 
 	"github.com/google/go-cmp/cmp"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/client-go/tools/events"
 	clocktesting "k8s.io/utils/clock/testing"
 
@@ -32,8 +31,8 @@ func TestIdenticalEventsAreRateLimited(t *testing.T) {
 	sink := events.NewFakeRecorder(10)
 	clock := clocktesting.NewFakePassiveClock(time.Unix(1000, 0))
 	r := NewRecorder(sink, clock)
-	a := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "a", UID: "1"}}
-	b := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "b", UID: "2"}}
+	a := &mysqlv1.MySQLCluster{Name: "a", UID: "1"}
+	b := &mysqlv1.MySQLCluster{Name: "b", UID: "2"}
 
 	r.Publish(a, []Event{Opened("a-0", 1), Opened("a-0", 1), Opened("a-1", 1), Opened("a-0", 2)})
 	r.Publish(b, []Event{Opened("a-0", 1)})

@@ -25,8 +25,8 @@ var kubectl = plugintest.Plugin{Command, ListCommand, RestoreCommand}
 func storedBackup(t *testing.T, name, cluster, status string) *mysqlv1.MySQLBackup {
 	t.Helper()
 	b := &mysqlv1.MySQLBackup{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name},
-		Spec:       mysqlv1.MySQLBackupSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: cluster}, BackupType: mysqlv1.BackupFull},
+		Namespace: "shop", Name: name,
+		Spec: mysqlv1.MySQLBackupSpec{MySQLClusterRef: mysqlv1.ClusterReference{Name: cluster}, BackupType: mysqlv1.BackupFull},
 	}
 	if err := yaml.UnmarshalStrict([]byte("{"+status+"}"), &b.Status); err != nil {
 		t.Fatal(err)
@@ -185,7 +185,7 @@ func TestRestoreToNewClusterCopiesSpecWithoutBackupSettings(t *testing.T) {
 		`restore: {step: Preparing, progress: {stage: Replaying}}`, `restore: {step: Loading, message: cloning}`,
 		`restore: {step: Done}`, `restore: {step: Done}, ` + statusAvailable,
 	}}
-	grown := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "data-orders-0"}}
+	grown := &corev1.PersistentVolumeClaim{Namespace: "shop", Name: "data-orders-0"}
 	grown.Spec.Resources.Requests = corev1.ResourceList{corev1.ResourceStorage: resource.MustParse("15Gi")}
 	r := script.run(t, "", "restore orders --to copy --before-gtid "+plugintest.Source+":7", grown)
 	plugintest.WantSame(t, r.Err, nil)

@@ -45,7 +45,7 @@ func restoredCluster(source *mysqlv1.MySQLCluster, o restoreOptions) *mysqlv1.My
 		recovery.SourceCluster = source.Namespace + "/" + source.Name
 	}
 	c := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: source.Namespace, Name: o.to}, Spec: cli.CopiedSpec(source, recovery),
+		Namespace: source.Namespace, Name: o.to, Spec: cli.CopiedSpec(source, recovery),
 	}
 	c.Spec.DeletionPolicy = ""
 	return c

@@ -27,13 +27,13 @@ func TestRestoreTimeScalesTheLastMeasurement(t *testing.T) {
 		"about 7m, at the speed of the restore":         {drill: idle, copiedFrom: "own"},
 		"about 2m plus the replay of 5000 transactions": {drill: idle},
 	} {
-		c := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db"}}
+		c := &mysqlv1.MySQLCluster{Name: "db"}
 		c.Status.HA = &mysqlv1.HAStatus{ClusterUID: "own"}
 		c.Status.Backup = &mysqlv1.ClusterBackupStatus{
 			RecoverableFrom: &at, RecoverableTo: &at, LastVerifiedTime: &at, DrillTiming: test.drill, TransactionsSinceFullBackup: 5000,
 		}
 		others := []mysqlv1.MySQLCluster{{Status: mysqlv1.MySQLClusterStatus{Origin: &mysqlv1.OriginStatus{
-			RestorePoint: mysqlv1.RestorePoint{Timeline: test.copiedFrom, Timing: busy}, Time: metav1.NewTime(at.Add(time.Hour)),
+			Timeline: test.copiedFrom, Timing: busy, Time: metav1.NewTime(at.Add(time.Hour)),
 		}}}}
 		if got := restoreTime(c, others, backups); !strings.HasPrefix(got, want) {
 			t.Errorf("got %q, want %q", got, want)

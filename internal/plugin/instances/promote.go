@@ -8,11 +8,11 @@ import (
 	"fmt"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -80,7 +80,7 @@ func (o *promotion) run(ctx context.Context, s cli.Session, cluster *mysqlv1.MyS
 		return errors.New("canceled: the input does not match " + instance)
 	}
 	request := mysqlv1.PromoteRequest{
-		ID: string(uuid.NewUUID()), Object: string(cluster.UID), Instance: instance, Force: o.force, AcceptDataLoss: o.acceptDataLoss,
+		ID: uuid.NewV4().String(), Object: string(cluster.UID), Instance: instance, Force: o.force, AcceptDataLoss: o.acceptDataLoss,
 	}
 	if err := s.SendRequest(ctx, cluster, naming.AnnotationPromote, request); err != nil || !waits(s, o.timeout, "promotion of "+instance) {
 		return err

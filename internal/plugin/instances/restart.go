@@ -9,11 +9,11 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/spf13/cobra"
 	corev1 "k8s.io/api/core/v1"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apimachinery/pkg/util/wait"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -99,7 +99,7 @@ func sendRestart(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster, r 
 		return fmt.Errorf("%s: start the operator first; see kubectl -n %s get pods", problem, naming.OperatorNamespace)
 	}
 	s.Progress(effect)
-	r.ID, r.Object, r.Time = string(uuid.NewUUID()), string(c.UID), metav1.NewTime(s.Clock.Now())
+	r.ID, r.Object, r.Time = uuid.NewV4().String(), string(c.UID), metav1.NewTime(s.Clock.Now())
 	return s.SendRequest(ctx, c, naming.AnnotationRestart, r)
 }
 

@@ -10,9 +10,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"uuid"
 
 	"github.com/spf13/cobra"
-	"k8s.io/apimachinery/pkg/util/uuid"
 	"k8s.io/apimachinery/pkg/util/wait"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -128,7 +128,7 @@ func verifyImport(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster, t
 	if c.Status.ImportStep() != mysqlv1.ImportFollowing {
 		return fmt.Errorf("tables are compared only in the step Following; see `%s`", cli.CommandOn(c, "import"))
 	}
-	request := string(uuid.NewUUID())
+	request := uuid.NewV4().String()
 	if err := s.Annotate(ctx, c, naming.AnnotationVerifyImport, request); err != nil {
 		return err
 	}

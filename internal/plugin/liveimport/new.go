@@ -105,8 +105,8 @@ func createImport(ctx context.Context, s cli.Session, name string, o importOptio
 		return err
 	}
 	c := &mysqlv1.MySQLCluster{
-		TypeMeta:   metav1.TypeMeta{APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: s.Namespace, Name: name}, Spec: spec,
+		APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster",
+		Namespace: s.Namespace, Name: name, Spec: spec,
 	}
 	if o.create.dryRun {
 		return s.PrintYAML("", "print the manifest of "+name, c)

@@ -226,8 +226,8 @@ func secretValue(ctx context.Context, s cli.Session, name, key string, minLength
 
 func secretWith(namespace, name, key string, value []byte) *corev1.Secret {
 	return &corev1.Secret{
-		TypeMeta:   metav1.TypeMeta{APIVersion: "v1", Kind: "Secret"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, Name: name},
-		Data:       map[string][]byte{key: value},
+		APIVersion: "v1", Kind: "Secret",
+		Namespace: namespace, Name: name,
+		Data: map[string][]byte{key: value},
 	}
 }

@@ -8,7 +8,6 @@ import (
 	"slices"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
@@ -18,9 +17,9 @@ import (
 // standbyCluster returns the standby of a primary site that has a stream.
 func standbyCluster(primary *mysqlv1.MySQLCluster, o linkOptions) *mysqlv1.MySQLCluster {
 	c := &mysqlv1.MySQLCluster{
-		TypeMeta:   metav1.TypeMeta{APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: cmp.Or(o.standbyNamespace, primary.Namespace), Name: primary.Name},
-		Spec:       cli.CopiedSpec(primary, &mysqlv1.RecoverySpec{Standby: true}),
+		APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster",
+		Namespace: cmp.Or(o.standbyNamespace, primary.Namespace), Name: primary.Name,
+		Spec: cli.CopiedSpec(primary, &mysqlv1.RecoverySpec{Standby: true}),
 	}
 	if origin := primary.Status.Origin; origin != nil { // restored data has its own database and owner
 		c.Spec.Bootstrap.InitDB = &mysqlv1.InitDBSpec{Database: origin.Database, Owner: origin.Owner}

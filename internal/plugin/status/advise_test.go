@@ -26,12 +26,12 @@ func TestAdviseShowsRecommendationsAndHistory(t *testing.T) {
 			{Job: mysqlv1.JobAdvice, Reason: "RedundantIndex", Message: "Drop it", SQL: "ALTER TABLE t DROP INDEX i;"},
 		},
 		Action: &mysqlv1.AutopilotAction{
-			AutopilotChange: mysqlv1.AutopilotChange{Job: mysqlv1.JobCPU, Reason: "Busy", From: "1", To: "1500m"},
-			Phase:           mysqlv1.AutopilotVerifying, Deadline: at,
+			Job: mysqlv1.JobCPU, Reason: "Busy", From: "1", To: "1500m",
+			Phase: mysqlv1.AutopilotVerifying, Deadline: at,
 		},
 		History: []mysqlv1.AutopilotRecord{{
-			AutopilotChange: mysqlv1.AutopilotChange{Job: mysqlv1.JobGuard, Reason: "LongQuery", From: "orders-0", Evidence: "61s", Message: "Canceled"},
-			Result:          mysqlv1.AutopilotKept, Time: at,
+			Job: mysqlv1.JobGuard, Reason: "LongQuery", From: "orders-0", Evidence: "61s", Message: "Canceled",
+			Result: mysqlv1.AutopilotKept, Time: at,
 		}},
 	}
 	want := `Mode:                Auto

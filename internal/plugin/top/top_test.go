@@ -40,8 +40,8 @@ func TestTopShowsQueriesAndLockWaits(t *testing.T) {
 	report := activity.Report{
 		Seconds: 5, Total: activity.Work{Calls: 510, Errors: 5, Seconds: 10},
 		Queries: []activity.Query{
-			{Work: activity.Work{Calls: 500, Errors: 5, Seconds: 1, RowsExamined: 500, RowsSent: 500}, Text: "SELECT ?"},
-			{Work: activity.Work{Calls: 10, Seconds: 5, RowsExamined: 90000, RowsSent: 10}, Schema: "app", Text: "SELECT * FROM t"},
+			{Calls: 500, Errors: 5, Seconds: 1, RowsExamined: 500, RowsSent: 500, Text: "SELECT ?"},
+			{Calls: 10, Seconds: 5, RowsExamined: 90000, RowsSent: 10, Schema: "app", Text: "SELECT * FROM t"},
 		},
 		Running:   []activity.Session{waiting},
 		LockWaits: []activity.LockWait{{Lock: "row", Waiting: waiting, Blocking: activity.Session{ID: 9, User: "batch", Seconds: 90}}},

@@ -65,7 +65,7 @@ func (p Pod) withoutCredentials(env []mysqlv1.EnvVar) []mysqlv1.EnvVar {
 	env = slices.Clone(env)
 	for i, v := range env {
 		if data[v.Name] != nil {
-			ref := &mysqlv1.SecretKeyReference{ObjectReference: mysqlv1.ObjectReference{Name: name}, Key: v.Name}
+			ref := &mysqlv1.SecretKeyReference{Name: name, Key: v.Name}
 			env[i] = mysqlv1.EnvVar{Name: v.Name, SecretKeyRef: ref}
 		}
 	}

@@ -73,7 +73,7 @@ func (l *layout) addEnv(pods *mysqlv1.BackupPods, proxy map[string]string) {
 func envVar(v mysqlv1.EnvVar) corev1.EnvVar {
 	if ref := v.SecretKeyRef; ref != nil {
 		return corev1.EnvVar{Name: v.Name, ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-			LocalObjectReference: corev1.LocalObjectReference{Name: ref.Name}, Key: secretKey(ref),
+			Name: ref.Name, Key: secretKey(ref),
 		}}}
 	}
 	// The kubelet would expand $(NAME), and turn $$ in a password into $.

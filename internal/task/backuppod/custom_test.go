@@ -53,7 +53,7 @@ func TestEachObjectStoreHasItsOwnDefaultSecret(t *testing.T) {
 
 func TestPodsGetTheUsersVariablesAndMetadata(t *testing.T) {
 	p := newPod(t, task.KindDelete)
-	ref := &mysqlv1.SecretKeyReference{ObjectReference: mysqlv1.ObjectReference{Name: "proxy"}, Key: "url"}
+	ref := &mysqlv1.SecretKeyReference{Name: "proxy", Key: "url"}
 	p.Cluster.Spec.Backup = &mysqlv1.BackupSpec{Pods: &mysqlv1.BackupPods{
 		Env:         []mysqlv1.EnvVar{{Name: "A", Value: "$(KEELSON_TASK)$$"}, {Name: "B", SecretKeyRef: ref}},
 		Labels:      map[string]string{"team": "db", naming.LabelCluster: "shop", naming.LabelTask: "other"},
@@ -63,7 +63,7 @@ func TestPodsGetTheUsersVariablesAndMetadata(t *testing.T) {
 	wantSame(t, "variables", template.Spec.Containers[0].Env[1:], []corev1.EnvVar{
 		{Name: "A", Value: "$$(KEELSON_TASK)$$$$"},
 		{Name: "B", ValueFrom: &corev1.EnvVarSource{SecretKeyRef: &corev1.SecretKeySelector{
-			LocalObjectReference: corev1.LocalObjectReference{Name: "proxy"}, Key: "url",
+			Name: "proxy", Key: "url",
 		}}},
 	})
 	wantSame(t, "Secrets", backuppod.RequiredSecrets(p), []backuppod.Secret{{Name: "proxy", Keys: []string{"url"}}})

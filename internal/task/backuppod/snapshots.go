@@ -45,9 +45,7 @@ func Snapshots(meta metav1.ObjectMeta) task.Snapshots {
 // at least size bytes, or is empty if that is not set.
 func Restarted(old *batchv1.Job, snapshots task.Snapshots, size int64) (*batchv1.Job, error) {
 	job := &batchv1.Job{
-		ObjectMeta: metav1.ObjectMeta{
-			Name: old.Name, Namespace: old.Namespace, Labels: old.Labels, Annotations: old.Annotations, OwnerReferences: old.OwnerReferences,
-		},
+		Name: old.Name, Namespace: old.Namespace, Labels: old.Labels, Annotations: old.Annotations, OwnerReferences: old.OwnerReferences,
 		Spec: *old.Spec.DeepCopy(),
 	}
 	// The API server derives these from the Job's UID.

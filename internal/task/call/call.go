@@ -60,7 +60,9 @@ func NewServer[Request, Report any](handle func(Request) Report) *http.Server {
 			http.Error(w, err.Error(), http.StatusBadRequest)
 			return
 		}
-		_ = json.NewEncoder(w).Encode(handle(request)) // the operator asks again
+		if err := json.NewEncoder(w).Encode(handle(request)); err != nil {
+			http.Error(w, err.Error(), http.StatusInternalServerError) // the operator asks again
+		}
 	})
 	return &http.Server{Handler: mux, ReadHeaderTimeout: WorkTimeout, ErrorLog: log.New(io.Discard, "", 0)}
 }

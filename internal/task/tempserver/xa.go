@@ -25,11 +25,11 @@ type xaGuard struct {
 // guardXA returns nil if the next start needs no guard.
 func (p Programs) guardXA(ctx context.Context, datadir string) (_ *xaGuard, err error) {
 	var versionErr error
-	g := &xaGuard{Guard: xa.Guard{Datadir: datadir, Index: filepath.Join(datadir, mycnf.BinlogIndex), Series80: func() bool {
+	g := &xaGuard{Datadir: datadir, Index: filepath.Join(datadir, mycnf.BinlogIndex), Series80: func() bool {
 		v, err := p.Version(ctx)
 		versionErr = errors.Join(versionErr, err)
 		return v.Series() == version.Series80
-	}}}
+	}}
 	if _, err := os.Stat(g.Index); err != nil { // only the data of a volume snapshot has binlogs
 		g.Index = filepath.Join(binlogDir(datadir), mycnf.BinlogIndex)
 	}

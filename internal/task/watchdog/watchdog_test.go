@@ -17,7 +17,7 @@ import (
 func TestRunEndsOnlyATaskWithoutProgress(t *testing.T) {
 	const week = 7 * 24 * time.Hour
 	at := func(stage string, bytes, transferred int64) Sample {
-		return Sample{Progress: task.Progress{Stage: stage, Bytes: bytes}, Transferred: transferred}
+		return Sample{Stage: stage, Bytes: bytes, Transferred: transferred}
 	}
 	for name, test := range map[string]struct {
 		sample func(minute int64) Sample
@@ -30,7 +30,7 @@ func TestRunEndsOnlyATaskWithoutProgress(t *testing.T) {
 		"a hang after 100 hours": {func(m int64) Sample { return at(task.StageCloning, min(m, 6000), 0) }, 110 * time.Hour},
 		"unknown I/O":            {func(int64) Sample { return at(task.StageChecking, 0, -1) }, 24*time.Hour + time.Minute},
 		"a growing estimate": {func(m int64) Sample {
-			return Sample{Progress: task.Progress{Stage: task.StageUploading, SecondsLeft: m}}
+			return Sample{Stage: task.StageUploading, SecondsLeft: m}
 		}, time.Hour + time.Minute},
 	} {
 		synctest.Test(t, func(t *testing.T) {

@@ -10,7 +10,6 @@ import (
 	"testing"
 
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
@@ -147,9 +146,9 @@ func answer(from, to string) string {
 
 func clusterOf(mysql string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "db"},
-		Spec:       mysqlv1.MySQLClusterSpec{Version: mysql, Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
-		Status:     mysqlv1.MySQLClusterStatus{MySQL: &mysqlv1.MySQLStatus{Version: mysql}},
+		Name:   "db",
+		Spec:   mysqlv1.MySQLClusterSpec{Version: mysql, Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")}},
+		Status: mysqlv1.MySQLClusterStatus{MySQL: &mysqlv1.MySQLStatus{Version: mysql}},
 	}
 }
 

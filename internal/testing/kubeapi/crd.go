@@ -57,7 +57,7 @@ func install(ctx context.Context, config *rest.Config, definitions []*apiextensi
 func definition(group, version, kind string) *apiextensionsv1.CustomResourceDefinition {
 	anything, singular := true, strings.ToLower(kind)
 	return &apiextensionsv1.CustomResourceDefinition{
-		ObjectMeta: metav1.ObjectMeta{Name: singular + "s." + group},
+		Name: singular + "s." + group,
 		Spec: apiextensionsv1.CustomResourceDefinitionSpec{
 			Group: group, Scope: apiextensionsv1.NamespaceScoped,
 			Names: apiextensionsv1.CustomResourceDefinitionNames{Plural: singular + "s", Singular: singular, Kind: kind, ListKind: kind + "List"},

@@ -7,7 +7,6 @@ import (
 
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -24,7 +23,7 @@ func newCluster(t *testing.T, name string) *mysqlv1.MySQLCluster {
 	t.Helper()
 
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: name},
+		Namespace: server.Namespace(t), Name: name,
 		Spec: mysqlv1.MySQLClusterSpec{
 			Version: "9.7.4",
 			Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")},

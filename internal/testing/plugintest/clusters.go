@@ -33,8 +33,8 @@ func in(d time.Duration) *metav1.MicroTime {
 // Healthy returns a healthy cluster of three.
 func Healthy() *mysqlv1.MySQLCluster {
 	c := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "orders", UID: "uid-1", Generation: 2},
-		Spec:       mysqlv1.MySQLClusterSpec{Replicas: new(int32(3))},
+		Namespace: "shop", Name: "orders", UID: "uid-1", Generation: 2,
+		Spec: mysqlv1.MySQLClusterSpec{Replicas: new(int32(3))},
 		Status: mysqlv1.MySQLClusterStatus{
 			ObservedGeneration: 2, Phase: "Running", Replicas: 3, ReadyReplicas: 3, Primary: "orders-0",
 			HA: &mysqlv1.HAStatus{
@@ -111,7 +111,7 @@ func Switching() *mysqlv1.MySQLCluster {
 // Event returns an event of the cluster.
 func Event(age time.Duration, kind, reason, message string) corev1.Event {
 	return corev1.Event{
-		ObjectMeta:     metav1.ObjectMeta{Namespace: "shop", Name: strings.ToLower(reason)},
+		Namespace: "shop", Name: strings.ToLower(reason),
 		InvolvedObject: corev1.ObjectReference{UID: "uid-1"}, EventTime: *in(-age), Type: kind, Reason: reason, Message: message,
 	}
 }
@@ -128,8 +128,8 @@ func Pods(c *mysqlv1.MySQLCluster) []client.Object {
 // NewPod returns a pod of the cluster.
 func NewPod(name, uid string, ready corev1.ConditionStatus) *corev1.Pod {
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: name, UID: types.UID(uid), Labels: map[string]string{naming.LabelCluster: "orders"}},
-		Status:     corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}},
+		Namespace: "shop", Name: name, UID: types.UID(uid), Labels: map[string]string{naming.LabelCluster: "orders"},
+		Status: corev1.PodStatus{Conditions: []corev1.PodCondition{{Type: corev1.PodReady, Status: ready}}},
 	}
 }
 
@@ -139,7 +139,7 @@ func BackedUp() *mysqlv1.MySQLCluster {
 	c.Spec.DeletionPolicy, c.Spec.Storage.Size = mysqlv1.DeletionDelete, resource.MustParse("10Gi")
 	c.Spec.Backup = &mysqlv1.BackupSpec{
 		RetentionDays: 30, StoragePath: "s3://backups/prod",
-		StorageAccess: mysqlv1.StorageAccess{EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"}},
+		EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"},
 	}
 	c.Status.Backup = &mysqlv1.ClusterBackupStatus{
 		LastSuccessfulTime: new(ago(time.Hour)), NextScheduleTime: new(ago(-23 * time.Hour)),

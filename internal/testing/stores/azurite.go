@@ -65,9 +65,12 @@ func Azurite(t *testing.T) Server {
 func entraHandler(token string) http.HandlerFunc {
 	return func(w http.ResponseWriter, r *http.Request) {
 		if base := "https://" + r.Host + "/tenant"; r.URL.Path == "/tenant/v2.0/.well-known/openid-configuration" {
-			_ = json.NewEncoder(w).Encode(map[string]string{
+			err := json.NewEncoder(w).Encode(map[string]string{
 				"issuer": base + "/v2.0", "authorization_endpoint": base + "/oauth2/v2.0/authorize", "token_endpoint": base + "/oauth2/v2.0/token",
 			})
+			if err != nil {
+				http.Error(w, err.Error(), http.StatusInternalServerError)
+			}
 			return
 		}
 		for name, want := range map[string]string{

@@ -13,7 +13,6 @@ import (
 	"k8s.io/apimachinery/pkg/api/equality"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 	"sigs.k8s.io/yaml"
@@ -60,8 +59,8 @@ func TestOversizedRequestIsRejected(t *testing.T) {
 // flat returns a valid v1alpha1 cluster.
 func flat(namespace string) *mysqlv1alpha1.MySQLCluster {
 	return &mysqlv1alpha1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: namespace, GenerateName: "a-"},
-		Spec:       mysqlv1alpha1.MySQLClusterSpec{Replicas: new(int32(3)), Version: "9.7.4", StorageSize: resource.MustParse("10Gi")},
+		Namespace: namespace, GenerateName: "a-",
+		Spec: mysqlv1alpha1.MySQLClusterSpec{Replicas: new(int32(3)), Version: "9.7.4", StorageSize: resource.MustParse("10Gi")},
 	}
 }
 
@@ -180,7 +179,7 @@ func TestUnreadableSpecAnnotationIsRejected(t *testing.T) {
 func whole(t *testing.T, c client.Client) *mysqlv1.MySQLCluster {
 	t.Helper()
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Namespace: server.Namespace(t), Name: "db"},
+		Namespace: server.Namespace(t), Name: "db",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Replicas: new(int32(2)), Image: "registry.example/mysql:9.7.4", MySQL: mysqlv1.MySQLSpec{Config: map[string]string{"max_connections": "500"}},
 			Storage: mysqlv1.StorageSpec{Size: resource.MustParse("10Gi"), StorageClassName: new("fast")},

@@ -57,9 +57,9 @@ func TestCreatorIsRecorded(t *testing.T) {
 	}
 	for name, test := range tests {
 		t.Run(name, func(t *testing.T) {
-			request := admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{
+			request := admission.Request{
 				Operation: test.operation, Object: cluster(test.sent), UserInfo: authenticationv1.UserInfo{Username: "alice"},
-			}}
+			}
 			if test.operation == admissionv1.Update {
 				request.OldObject = cluster(test.old)
 			}

@@ -10,7 +10,6 @@ import (
 	storagev1 "k8s.io/api/storage/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/runtime/schema"
 	"k8s.io/apimachinery/pkg/util/validation/field"
@@ -90,7 +89,7 @@ func (v Validator) validateExpansion(ctx context.Context, name string, from, to 
 	if to == nil || from != nil && to.Cmp(*from) <= 0 {
 		return nil
 	}
-	claim := &corev1.PersistentVolumeClaim{ObjectMeta: metav1.ObjectMeta{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, 0))}}
+	claim := &corev1.PersistentVolumeClaim{Namespace: cluster.Namespace, Name: naming.PVC(naming.Instance(cluster.Name, 0))}
 	if err := v.Reader.Get(ctx, client.ObjectKeyFromObject(claim), claim); err != nil {
 		// The PVC does not exist yet. Neither may the StorageClass, if both are applied together.
 		class := ptr.Deref(cluster.Spec.Storage.StorageClassName, "")

@@ -10,7 +10,6 @@ import (
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"k8s.io/apimachinery/pkg/api/resource"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/clock"
 	"sigs.k8s.io/controller-runtime/pkg/client/fake"
 
@@ -23,7 +22,7 @@ func newValidator() Validator {
 
 func newCluster(memory string) *mysqlv1.MySQLCluster {
 	return &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{Name: "db"},
+		Name: "db",
 		Spec: mysqlv1.MySQLClusterSpec{
 			Version: "9.7.4", Storage: mysqlv1.StorageSpec{Size: resource.MustParse("1Gi")},
 			Resources: corev1.ResourceRequirements{Limits: corev1.ResourceList{corev1.ResourceMemory: resource.MustParse(memory)}},

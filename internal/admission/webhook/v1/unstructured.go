@@ -6,7 +6,6 @@ import (
 	"context"
 
 	"k8s.io/apimachinery/pkg/api/equality"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
@@ -50,7 +49,7 @@ func (j unstructuredValidator) ValidateUpdate(ctx context.Context, old, updated 
 
 // ValidateDelete reads only spec.deletionProtection, so that an object with an unreadable spec can be deleted.
 func (j unstructuredValidator) ValidateDelete(ctx context.Context, object *unstructured.Unstructured) (admission.Warnings, error) {
-	cluster := &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Namespace: object.GetNamespace(), Name: object.GetName()}}
+	cluster := &mysqlv1.MySQLCluster{Namespace: object.GetNamespace(), Name: object.GetName()}
 	cluster.Spec.DeletionProtection, _, _ = unstructured.NestedBool(object.Object, "spec", "deletionProtection")
 	return j.Validator.ValidateDelete(ctx, cluster)
 }
@@ -62,9 +61,7 @@ func read(object *unstructured.Unstructured) (*mysqlv1.MySQLCluster, error) {
 		return nil, refuse(object.GetName(), field.ErrorList{field.Invalid(field.NewPath("spec"), field.OmitValueType{}, err.Error())})
 	}
 	cluster := &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{
-			Namespace: object.GetNamespace(), Name: object.GetName(), Labels: object.GetLabels(), Annotations: object.GetAnnotations(),
-		},
+		Namespace: object.GetNamespace(), Name: object.GetName(), Labels: object.GetLabels(), Annotations: object.GetAnnotations(),
 		Spec: *spec,
 	}
 	// Without the version of the data, every change of the series would be rejected.

@@ -37,7 +37,7 @@ func TestWebhookRejectsOversizedQuantity(t *testing.T) {
 				return runtime.RawExtension{Raw: fmt.Appendf(nil, `{"apiVersion":"mysql.keelson.dev/v1","kind":"MySQLCluster","metadata":{"name":"db"},`+
 					`"spec":{"version":"9.7.4","storage":{"size":"1Gi"},%s}}`, fields)}
 			}
-			request := admission.Request{AdmissionRequest: admissionv1.AdmissionRequest{Operation: test.operation}}
+			request := admission.Request{Operation: test.operation}
 			if test.old != "" {
 				request.OldObject = object(test.old)
 			}

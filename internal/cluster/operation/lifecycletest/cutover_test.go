@@ -54,7 +54,7 @@ func newConnectedWorld(seed uint64, planted bug) *world {
 	}
 	c.Spec.Sites = spec(here, there)
 	w.remote.cluster = &mysqlv1.MySQLCluster{
-		ObjectMeta: metav1.ObjectMeta{UID: there}, Spec: mysqlv1.MySQLClusterSpec{Sites: spec(there, here)},
+		UID: there, Spec: mysqlv1.MySQLClusterSpec{Sites: spec(there, here)},
 		Status: mysqlv1.MySQLClusterStatus{HA: &mysqlv1.HAStatus{ClusterUID: there, Bootstrapped: true, Following: primary == here}},
 	}
 	for _, joining := range []*mysqlv1.MySQLCluster{c, w.remote.cluster} {

@@ -139,7 +139,7 @@ func newWorld(seed uint64, planted bug) *world {
 		revisions: map[string]revision.Revision{}, reader: &instance{name: "db-ro-0"},
 	}
 	replicas := []int32{1, 2, 3, 3}[w.rng.IntN(4)]
-	w.cluster = &mysqlv1.MySQLCluster{ObjectMeta: metav1.ObjectMeta{Name: "db", CreationTimestamp: metav1.NewTime(w.now.Add(-time.Hour))}}
+	w.cluster = &mysqlv1.MySQLCluster{Name: "db", CreationTimestamp: metav1.NewTime(w.now.Add(-time.Hour))}
 	w.edit(func(s *mysqlv1.MySQLClusterSpec) {
 		s.Version, s.Replicas, s.Storage.StorageClassName = oldVersion, &replicas, new("first")
 		switch w.rng.IntN(4) {

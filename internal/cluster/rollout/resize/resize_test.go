@@ -30,7 +30,7 @@ func limits(pairs ...string) requirements { return requirements{Limits: list(pai
 func podWith(asked, given requirements, conditions ...corev1.PodCondition) *corev1.Pod {
 	empty := &corev1.Pod{}
 	return &corev1.Pod{
-		ObjectMeta: metav1.ObjectMeta{Generation: 2},
+		Generation: 2,
 		Spec:       corev1.PodSpec{Containers: []corev1.Container{{Name: naming.ContainerMySQL, Resources: Target(empty, asked)}}},
 		Status: corev1.PodStatus{
 			Conditions:        conditions,

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	corev1 "k8s.io/api/core/v1"
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
@@ -203,7 +202,7 @@ func (p *pass) createCA(ctx context.Context, name string) (*corev1.Secret, error
 	if err := p.Secrets.Create(ctx, name, data); err != nil {
 		return nil, err
 	}
-	return &corev1.Secret{ObjectMeta: metav1.ObjectMeta{Name: name}, Data: data}, nil
+	return &corev1.Secret{Name: name, Data: data}, nil
 }
 
 func (p *pass) load(ctx context.Context) kube.Outcome {

@@ -22,11 +22,9 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision,
 		Failure: s.Failure, Warning: s.Warning, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
 		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
-		Manager: managerUpdate(s.OperatorUpgrade),
-		Current: rollout.Current{
-			WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
-			Instance: s.Instance, PodUID: s.PodUID, Deadline: s.Deadline.Time, SoakEnd: s.SoakEnd.Time,
-		},
+		Manager:    managerUpdate(s.OperatorUpgrade),
+		WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
+		Instance: s.Instance, PodUID: s.PodUID, Deadline: s.Deadline.Time, SoakEnd: s.SoakEnd.Time,
 	}
 }
 

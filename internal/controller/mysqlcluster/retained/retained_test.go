@@ -19,7 +19,7 @@ func TestRecordIsStable(t *testing.T) {
 		{BackupRef: &mysqlv1.ObjectReference{Name: "b"}, Target: &mysqlv1.RecoveryTarget{BeforeGTID: "u:1"}},
 		{
 			StoragePath: "s3://b/p=", SourceCluster: "n/c", Timeline: "t", SnapshotID: "s", Target: &mysqlv1.RecoveryTarget{GTID: "u:2"},
-			StorageAccess: mysqlv1.StorageAccess{EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"}},
+			EncryptionSecretRef: &mysqlv1.ObjectReference{Name: "key"},
 		},
 	} {
 		got = append(got, Record(&mysqlv1.MySQLCluster{Spec: mysqlv1.MySQLClusterSpec{Bootstrap: &mysqlv1.BootstrapSpec{Recovery: from}}}))

@@ -8,7 +8,6 @@ import (
 	"testing"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"sigs.k8s.io/yaml"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -79,8 +78,8 @@ func clusterWith(f Facts) *mysqlv1.MySQLCluster {
 	const generation = 2
 	list := Conditions(f)
 	cluster := &mysqlv1.MySQLCluster{
-		TypeMeta:   metav1.TypeMeta{APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster"},
-		ObjectMeta: metav1.ObjectMeta{Namespace: "shop", Name: "c", Generation: generation},
+		APIVersion: mysqlv1.GroupVersion.String(), Kind: "MySQLCluster",
+		Namespace: "shop", Name: "c", Generation: generation,
 		Status: mysqlv1.MySQLClusterStatus{
 			ObservedGeneration: generation, Phase: Phase(f, list), ReadyReplicas: int32(f.Ready), Primary: f.HA.Primary, HA: &f.HA,
 		},

@@ -108,7 +108,7 @@ func (s *stream) newConverter() *convert.Editor {
 func (s *stream) newEditor() binlog.Editor { return &editor{converter: s.newConverter(), stream: s} }
 
 func (s *stream) convertProgram(p tables.Program) tables.Program {
-	q := binlog.QueryEvent{Query: binlog.Query{Text: p.Create, Mode: lexer.ParseMode(p.Session)}, Server: s.source.Version.String()}
+	q := binlog.QueryEvent{Text: p.Create, Mode: lexer.ParseMode(p.Session), Server: s.source.Version.String()}
 	s.newConverter().Edit(&q)
 	p.Create = q.Text
 	return p

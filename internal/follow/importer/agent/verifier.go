@@ -159,7 +159,7 @@ func (v *verifier) catchUp(ctx context.Context) error {
 	}
 	now, err := server.Point(ctx, server.DB)
 	if err == nil {
-		from := outside.Point{Observation: feed.Observation{Position: position}, UUID: state.SourceUUID}
+		from := outside.Point{Position: position, UUID: state.SourceUUID}
 		_, err = server.FindChange(ctx, from, now, v.noteEarlier)
 	}
 	if problem, _ := errors.AsType[feed.Problem](err); problem.State == feed.BinlogsUnreadable || err == nil && now.Position.Compare(position) < 0 {

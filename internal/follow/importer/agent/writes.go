@@ -39,7 +39,7 @@ func (a *Agent) watchWrites(ctx, life context.Context, status mysqlv1.ImportStat
 		if err := errors.Join(err, a.connect(ctx)); err != nil {
 			return err
 		}
-		from := outside.Point{Observation: feed.Observation{Position: position}, UUID: status.Verification.SourceUUID}
+		from := outside.Point{Position: position, UUID: status.Verification.SourceUUID}
 		a.writes = &writeWatch{}
 		a.tasks.Go(func() { a.writes.run(life, a.source, from) })
 	}

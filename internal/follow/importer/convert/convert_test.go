@@ -14,7 +14,7 @@ import (
 const omitted = "(omitted)"
 
 func edit(server, text string) string {
-	q := binlog.QueryEvent{Query: binlog.Query{Database: "shop", Text: text}, Server: server}
+	q := binlog.QueryEvent{Database: "shop", Text: text, Server: server}
 	if e := (&Editor{Cluster: version.MySQL{Major: 9, Minor: 7}}); !e.Edit(&q) {
 		return omitted
 	}
@@ -96,7 +96,7 @@ func TestStatementsAreConverted(t *testing.T) {
 
 func TestTextThatTheLexerMayMisreadIsNotConverted(t *testing.T) {
 	const text, sjis = "ALTER TABLE t COMMENT '\x95\\', ADD a TEXT COMMENT 'a rank'", 13
-	q := binlog.QueryEvent{Query: binlog.Query{Text: text}, Server: "5.7.9", Charset: sjis}
+	q := binlog.QueryEvent{Text: text, Server: "5.7.9", Charset: sjis}
 	if e := (&Editor{Cluster: version.MySQL{Major: 9}}); !e.Edit(&q) || q.Text != text {
 		t.Errorf("the statement becomes %q", q.Text)
 	}
@@ -108,7 +108,7 @@ func TestTransactionWithoutAZoneGetsThatOfItsSession(t *testing.T) {
 		thread       uint32
 		stated, want string
 	}{{1, "", "+01:00"}, {1, "SYSTEM", "Asia/Tokyo"}, {2, "posix/CET", "CET"}, {1, "", "Asia/Tokyo"}, {4097, "", "+01:00"}} {
-		q := binlog.QueryEvent{Query: binlog.Query{Text: "BEGIN"}, Thread: c.thread, TimeZone: c.stated}
+		q := binlog.QueryEvent{Text: "BEGIN", Thread: c.thread, TimeZone: c.stated}
 		if !e.Edit(&q) || q.TimeZone != c.want {
 			t.Errorf("transaction %d has the zone %q", i, q.TimeZone)
 		}

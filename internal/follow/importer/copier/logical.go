@@ -9,8 +9,7 @@ import (
 	"fmt"
 	"slices"
 	"time"
-
-	"github.com/google/uuid"
+	"uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
@@ -47,7 +46,7 @@ func (j *job) copyLogically(ctx context.Context) (origin imported.Origin, _ erro
 	origin = imported.Origin{SourceUUID: point.UUID, GTIDSet: point.Executed}
 	if !j.facts.On("gtid_mode") {
 		// The copy itself is number 1, so that an instance can tell the copies of two attempts apart.
-		numbering := feed.Numbering{UUID: uuid.NewString()}
+		numbering := feed.Numbering{UUID: uuid.NewV4().String()}
 		origin.NumberingUUID, origin.GTIDSet = numbering.UUID, numbering.UpTo(1)
 		origin.Checkpoint = feed.Checkpoint{Position: point.Position, Number: 1}.String()
 	}

@@ -124,7 +124,7 @@ var deadline = 8 * time.Minute
 func (r *rig) start(t *testing.T, kind task.Kind) {
 	t.Helper()
 	r.task.Kind, r.task.WorkDir = kind, t.TempDir()
-	j := &job{Runner: Runner{Task: r.task, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{}, Log: r.jobLog}}
+	j := &job{Task: r.task, Programs: tempserver.Programs{Dir: mysqld.Bin(t)}, Report: &task.Reporter{}, Log: r.jobLog}
 	ended := make(chan struct{})
 	r.job, r.ended = j, ended
 	go func() {

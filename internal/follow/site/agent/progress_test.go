@@ -23,10 +23,10 @@ func TestForcedPromotionWaitsOnlyForWhatItCanGet(t *testing.T) {
 	}{
 		"no link":               {progress{idle: true}, false, drainGrace},
 		"a backlog":             {progress{}, false, never},
-		"a working stream":      {progress{idle: true, reading: reading{transport: site.ByStream}}, false, never},
-		"the target":            {progress{idle: true, drain: drain{stopped: true}}, true, drainGrace},
-		"the archive's end":     {progress{idle: true, reading: reading{ended: began.Add(time.Second)}}, true, drainGrace},
-		"an archive that hangs": {progress{idle: true, reading: reading{transport: site.ByArchive, ended: began.Add(-time.Second)}}, true, archiveGrace},
+		"a working stream":      {progress{idle: true, transport: site.ByStream}, false, never},
+		"the target":            {progress{idle: true, stopped: true}, true, drainGrace},
+		"the archive's end":     {progress{idle: true, ended: began.Add(time.Second)}, true, drainGrace},
+		"an archive that hangs": {progress{idle: true, transport: site.ByArchive, ended: began.Add(-time.Second)}, true, archiveGrace},
 	} {
 		c.began = began
 		early, late := c.drained(began.Add(c.wait-time.Second), c.archive), c.drained(began.Add(c.wait+time.Second), c.archive)
@@ -39,7 +39,7 @@ func TestForcedPromotionWaitsOnlyForWhatItCanGet(t *testing.T) {
 func TestForcedPromotionReadsTheArchiveOfARecreatedSource(t *testing.T) {
 	a := &Agent{archive: &repository.Repository{}, Task: task.Task{Site: &task.Site{}}}
 	a.request.State = site.State{Role: mysqlv1.SiteForcing, SourceTimeline: "old"}
-	a.contact.take(&site.State{Role: mysqlv1.SiteStandby, Timeline: "new", Measured: site.Measured{Executed: &gtid.Set{}}})
+	a.contact.take(&site.State{Role: mysqlv1.SiteStandby, Timeline: "new", Executed: &gtid.Set{}})
 	if got := a.wantedRoute(); got != (route{timeline: "old"}) {
 		t.Errorf("the route is %+v, want the old timeline", got)
 	}

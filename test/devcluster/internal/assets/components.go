@@ -12,7 +12,7 @@ type component struct {
 }
 
 // kubernetesVersion is set in the binary; kubectl and the kubelet report it to the API server.
-const kubernetesVersion = "v1.37.2"
+const kubernetesVersion = "v1.37.3"
 
 // kubernetesComponent is the name of the component, and of its multi-call binary.
 const kubernetesComponent = "kubernetes"
@@ -42,7 +42,7 @@ func components() []component {
 		{
 			name:    "containerd",
 			tags:    "no_btrfs no_zfs no_devmapper",
-			ldflags: " -X github.com/containerd/containerd/v2/version.Version=v2.4.2",
+			ldflags: " -X github.com/containerd/containerd/v2/version.Version=v2.4.4",
 			programs: map[string]string{
 				"containerd":              "github.com/containerd/containerd/v2/cmd/containerd",
 				"containerd-shim-runc-v2": "github.com/containerd/containerd/v2/cmd/containerd-shim-runc-v2",

@@ -47,11 +47,11 @@ func Of(pid int) (Record, error) {
 // parseStat reads state and start time. The second field is the program's name in parentheses, which may itself hold
 // spaces and parentheses; what follows the last one is regular.
 func parseStat(stat string) (start uint64, state string, err error) {
-	end := strings.LastIndexByte(stat, ')')
-	if end < 0 {
+	_, rest, found := strings.CutLast(stat, ")")
+	if !found {
 		return 0, "", fmt.Errorf("parse process status %q: no name", stat)
 	}
-	fields := strings.Fields(stat[end+1:])
+	fields := strings.Fields(rest)
 	const startField = 22 - 3 // The first field after the name is the third.
 	if len(fields) <= startField {
 		return 0, "", fmt.Errorf("parse process status %q: too short", stat)

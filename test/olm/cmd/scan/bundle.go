@@ -104,9 +104,9 @@ func (b *bundle) add(text []byte) error {
 func (b *bundle) install(spec installSpec) {
 	for _, d := range spec.Deployments {
 		b.deployments = append(b.deployments, appsv1.Deployment{
-			TypeMeta:   metav1.TypeMeta{APIVersion: "apps/v1", Kind: "Deployment"},
-			ObjectMeta: metav1.ObjectMeta{Name: d.Name, Labels: d.Label},
-			Spec:       d.Spec,
+			APIVersion: "apps/v1", Kind: "Deployment",
+			Name: d.Name, Labels: d.Label,
+			Spec: d.Spec,
 		})
 	}
 	for _, p := range slices.Concat(spec.Permissions, spec.ClusterPermissions) {
