@@ -66,6 +66,9 @@ func (b *bucket) classifyStatus(status int, err error) error {
 			"and to read, write and delete its objects: %w", b.name, err)
 	case http.StatusProxyAuthRequired:
 		return refusedByProxy(err)
+	case http.StatusNotImplemented:
+		return misconfigured("the server lacks a feature that the request needs; if the S3 Secret has %s, %s or %s, remove it "+
+			"or enable it on the server: %w", keyEncryption, keyKMSKey, keyStorageClass, err)
 	case http.StatusInsufficientStorage:
 		return final(fmt.Errorf("the S3 server %w; add capacity or shorten the retention: %w", ErrFull, err))
 	case http.StatusRequestTimeout, http.StatusTooManyRequests:

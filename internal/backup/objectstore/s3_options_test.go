@@ -13,6 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/minio/minio-go/v7/pkg/signer"
+
 	"github.com/keelson-dev/mysql-operator/internal/testing/s3"
 )
 
@@ -41,7 +43,13 @@ func TestS3ExplainsAndMeetsAPolicyThatRequiresEncryption(t *testing.T) {
 		creates := r.Method == http.MethodPut && !r.URL.Query().Has("uploadId") || r.URL.Query().Has("uploads")
 		return creates && (r.Header.Get("X-Amz-Server-Side-Encryption") != "AES256" || r.Header.Get("X-Amz-Storage-Class") != "STANDARD")
 	}
-	store := behindProxy(t, s3.Start(t), when(violates, answer(http.StatusForbidden, "<Error><Code>AccessDenied</Code></Error>")))
+	server, policy := s3.Start(t), when(violates, answer(http.StatusForbidden, "<Error><Code>AccessDenied</Code></Error>"))
+	store := behindProxy(t, server, func(w http.ResponseWriter, r *http.Request, next http.Handler) {
+		policy(w, r, http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			r.Header.Del("X-Amz-Server-Side-Encryption") // the server has no encryption
+			next.ServeHTTP(w, signer.SignV4(*r, server.AccessKey, server.SecretKey, "", "us-east-1"))
+		}))
+	})
 	for _, size := range []int{1, minPart + 1} {
 		wantError(t, put(t.Context(), store, "a", make([]byte, size)), ErrConfiguration, "if a policy requires encryption")
 	}
@@ -53,6 +61,13 @@ func TestS3ExplainsAndMeetsAPolicyThatRequiresEncryption(t *testing.T) {
 	wantRefusals(t, store, "aws:kms")
 	writeSecret(t, store, keyStorageClass, "GLACIER")
 	wantRefusals(t, store, "cannot be read at once")
+}
+
+func TestS3ExplainsThatTheServerHasNoEncryption(t *testing.T) {
+	server := s3.Start(t)
+	store := openBucket(t, server.Bucket, server.WriteCredentials(t))
+	writeSecret(t, store, keyEncryption, "AES256")
+	wantError(t, put(t.Context(), store, "a", []byte("x")), ErrConfiguration, keyEncryption)
 }
 
 func TestS3RetriesAnUploadThatOutlastsTheTimeLimit(t *testing.T) {
