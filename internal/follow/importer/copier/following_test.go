@@ -147,7 +147,7 @@ func TestImportNeitherGuessesNorSkips(t *testing.T) {
 	found := r.run(t, task.KindImportCheck)
 	r.source.Exec(t, "DROP TABLE shop.visits")
 	expectText(t, found.Blockers, `"session_time_zone"`, "`visits`.`day`", `"system_time_zone"`, `"xa_transactions"`, "XA_RECOVER_ADMIN")
-	expectText(t, found.Warnings, `set block_encryption_mode: "aes-256-ecb", default_time_zone: `, `, innodb_ft_min_token_size: "2" in`)
+	expectText(t, found.Warnings, `set block_encryption_mode: "aes-256-ecb", `, `, default_time_zone: `, `, innodb_ft_min_token_size: "2" in`)
 	r.task.Import.AcceptDifferences = []string{"system_time_zone", "xa_transactions"}
 	expectText(t, r.run(t, task.KindImportCopy).Warnings, `accepted for "system_time_zone"`)
 	r.follow(t)
