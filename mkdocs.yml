@@ -27,6 +27,7 @@ nav:
   - configuration.md
   - sizing.md
   - high-availability.md
+  - verification.md
   - read-replicas.md
   - router.md
   - gitops.md

@@ -3,7 +3,7 @@
 # SCHEMAS is the number of seeds, starting at SEED.
 SCHEMAS ?= 500
 FEATURES ?= all
-COPIES ?= cluster import clone tables
+COPIES ?= cluster import clone tables verify
 
 # The cluster's tests take the longest, so the others run beside them.
 copy_runs = $(patsubst import,$(if $(shell command -v micromamba),import-5.7 import-8.0,import-default),$(COPIES))
@@ -25,9 +25,12 @@ test-copies: ## Send SCHEMAS=500 generated schemas, from SEED=0 on, through back
 	@status=0; $(MAKE) --no-print-directory --keep-going --jobs=2 --output-sync=target $(copy_runs:%=copies-%) || status=$$?; \
 	grep -ahoE '(total of|NOT RUN:) .*' $(COPY_LOGS)/*.log; exit $$status
 
-.PHONY: $(addprefix copies-,cluster tables clone import-default import-5.7 import-8.0)
+.PHONY: $(addprefix copies-,cluster verify tables clone import-default import-5.7 import-8.0)
 copies-cluster:
-	$(default_mysql_bin); $(call copy_test,instance/instancetest)
+	$(default_mysql_bin); $(call copy_test,instance/instancetest,Survive)
+
+copies-verify:
+	$(default_mysql_bin); $(call copy_test,instance/instancetest,Reveal)
 
 copies-tables:
 	$(default_mysql_bin); $(call copy_test,backup/undo)

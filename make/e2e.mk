@@ -291,6 +291,16 @@ bench-plain: ## Measure an instance against a plain mysqld in the same memory li
 	go test -tags bench -count=1 -parallel 1 -timeout 0 -v -run '^TestPlainBenchmark$$' ./internal/instance/instancetest \
 		-versus.sizes '$(VERSUS_SIZES)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)' -versus.options '$(VERSUS_OPTIONS)'
 
+# VERIFY_MIB is the size of the data. A tenth of it is measured too.
+VERIFY_MIB ?= 2048
+
+.PHONY: bench-verify
+bench-verify: ## Measure the comparison of replicas against pt-table-checksum, without Kubernetes (VERIFY_MIB=…).
+	@for tool in sysbench pt-table-checksum; do command -v $$tool >/dev/null || \
+		{ echo "bench-verify needs $$tool; on Debian, run: apt-get install sysbench percona-toolkit" >&2; exit 1; }; done
+	$(default_mysql_bin); go test -tags bench -count=1 -timeout 0 -v -run '^TestVerificationBenchmark$$' ./internal/instance/instancetest \
+		-wait 20m -verify.mib '$(VERIFY_MIB)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)'
+
 # FLEET_SIZES lists the numbers of clusters. FLEET_FLAGS passes further flags, such as -fleet.profiles=DIRECTORY.
 FLEET_SIZES ?= 100 1000
 FLEET_FLAGS ?=

@@ -17,7 +17,7 @@ const (
 	// ConditionBackupVerified reports the result of the most recent restore drill.
 	// True: it succeeded. Reason DrillSucceeded.
 	// False: it failed. Reason DrillFailed.
-	// Unknown: no drill of the current backups has finished. Reason NoDrillYet.
+	// Unknown: no drill of the current backups has finished, or a requested one is running. Reason NoDrillYet.
 	ConditionBackupVerified ConditionType = "BackupVerified"
 	// ConditionStoragePathExclusive reports whether the cluster is the only writer of its directory in the storage path.
 	// It is set once the directory has been read.
@@ -37,6 +37,9 @@ const (
 	// ConditionExpired reports that the data of a MySQLBackup is no longer stored.
 	// True: RetentionEnded, RetentionShortened, BackupMissing or SnapshotMissing.
 	ConditionExpired ConditionType = "Expired"
+	// ConditionSuspect reports that a MySQLBackup may have other rows than the primary had.
+	// True: DonorDiffered.
+	ConditionSuspect ConditionType = "Suspect"
 	// ConditionScheduled reports whether a MySQLBackupSchedule will start backups.
 	// True: it will. Reason ScheduleActive.
 	// False: Suspended, SecretMissing or InvalidSpec.
@@ -54,6 +57,10 @@ const (
 	// ReasonBackupMissing means that a completed backup, a part of it or a backup that it builds on has disappeared from
 	// the storage path. If it is the newest full backup, the operator takes another.
 	ReasonBackupMissing Reason = "BackupMissing"
+	// ReasonDonorDiffered means that a backup was taken from a replica after its last clean pass, and the replica was then
+	// found to differ from the primary. A restore prefers other backups. If it is the newest full backup, the operator
+	// takes another.
+	ReasonDonorDiffered Reason = "DonorDiffered"
 	// ReasonSnapshotMissing means that the VolumeSnapshot of a completed backup has been deleted or has failed. If it is
 	// the newest full backup, the operator takes another.
 	ReasonSnapshotMissing Reason = "SnapshotMissing"

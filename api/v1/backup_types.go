@@ -189,7 +189,7 @@ type ClusterBackupStatus struct {
 	// +optional
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
 
-	// lastVerifyScheduleTime is the scheduled time of the most recent restore drill.
+	// lastVerifyScheduleTime is the scheduled or requested time of the most recent restore drill.
 	// +optional
 	LastVerifyScheduleTime *metav1.Time `json:"lastVerifyScheduleTime,omitempty"`
 
@@ -206,6 +206,13 @@ type ClusterBackupStatus struct {
 	// updated together with recoverableTo.
 	// +optional
 	TransactionsSinceFullBackup int64 `json:"transactionsSinceFullBackup,omitempty"`
+
+	// suspect lists the snapshot IDs of the newest backups that have the condition Suspect. A restore prefers others.
+	// +listType=atomic
+	// +kubebuilder:validation:MaxItems=100
+	// +kubebuilder:validation:items:MaxLength=128
+	// +optional
+	Suspect []string `json:"suspect,omitempty"`
 
 	// drillTiming is how long the drill at lastVerifiedTime took to build the data.
 	// +optional

@@ -194,6 +194,11 @@ type MySQLBackupStatus struct {
 	// +optional
 	Timeline string `json:"timeline,omitempty"`
 
+	// donor is the instance that a full backup was taken from.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Donor string `json:"donor,omitempty"`
+
 	// completedReplicas is the number of complete copies.
 	// +optional
 	CompletedReplicas int32 `json:"completedReplicas"`
@@ -226,7 +231,7 @@ type MySQLBackupStatus struct {
 	// +optional
 	Progress *Progress `json:"progress,omitempty"`
 
-	// conditions are Complete, and Expired once the data is no longer stored.
+	// conditions are Complete, Expired once the data is no longer stored, and Suspect if its donor has differed.
 	// +listType=map
 	// +listMapKey=type
 	// +kubebuilder:validation:MaxItems=8

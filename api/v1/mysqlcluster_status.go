@@ -76,6 +76,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	Autopilot *AutopilotStatus `json:"autopilot,omitempty"`
 
+	// verification is the result of comparing the replicas with the primary. Do not edit it.
+	// +optional
+	Verification *VerificationStatus `json:"verification,omitempty"`
+
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	// +optional
 	MySQL *MySQLStatus `json:"mysql,omitempty"`

@@ -21,7 +21,7 @@ type PromoteRequest struct {
 	// +kubebuilder:validation:MaxLength=64
 	// +required
 	Instance string `json:"instance,omitempty"`
-	// force kills commits that prevent the old primary from closing.
+	// force kills commits that prevent the old primary from closing, and allows an instance whose data differs.
 	// +optional
 	Force bool `json:"force,omitempty"`
 	// acceptDataLoss promotes the instance even if acknowledged writes may exist only on missing instances.
@@ -61,4 +61,28 @@ type RestartRequest struct {
 	// by more than five minutes.
 	// +required
 	Time metav1.Time `json:"time,omitzero"`
+}
+
+// VerifyRequest requests a comparison of the replicas with the primary at full speed. `kubectl mysql verify` writes it
+// as JSON to the annotation mysql.keelson.dev/verify. status.verification.answered is set to its ID once it has ended.
+// Removing the annotation lets the comparison continue in the background.
+//
+// +kubebuilder:object:generate=false
+type VerifyRequest struct {
+	// id identifies the request.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	ID string `json:"id,omitempty"`
+	// object is the UID of the MySQLCluster. A request with another UID is ignored.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Object string `json:"object,omitempty"`
+	// database is that of table.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Database string `json:"database,omitempty"`
+	// table limits the comparison to one table.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Table string `json:"table,omitempty"`
 }

@@ -345,8 +345,8 @@ spec:
         path: size
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:text
-      - description: conditions are Complete, and Expired once the data is no longer
-          stored.
+      - description: conditions are Complete, Expired once the data is no longer stored,
+          and Suspect if its donor has differed.
         displayName: Conditions
         path: conditions
         x-descriptors:

@@ -274,8 +274,8 @@ spec:
                 format: date-time
                 type: string
               conditions:
-                description: conditions are Complete, and Expired once the data is
-                  no longer stored.
+                description: conditions are Complete, Expired once the data is no
+                  longer stored, and Suspect if its donor has differed.
                 items:
                   description: Condition contains details for one aspect of the current
                     state of this API Resource.
@@ -335,6 +335,10 @@ spec:
                 x-kubernetes-list-map-keys:
                 - type
                 x-kubernetes-list-type: map
+              donor:
+                description: donor is the instance that a full backup was taken from.
+                maxLength: 64
+                type: string
               gtidSet:
                 description: gtidSet is the set of transactions in the backup. A very
                   long set is truncated here; the manifest has all of it.

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:554301ae2d6a9ae53ee7ed26014d0d6abfb4ce4edcf2dff0e31517703aeabae0
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1ab8beec074c602560f65a1f26b77bec06ba03606aad9e4bfc2e6da7696df9fb
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -2006,8 +2006,8 @@ properties:
           path: size
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:text
-        - description: conditions are Complete, and Expired once the data is no longer
-            stored.
+        - description: conditions are Complete, Expired once the data is no longer
+            stored, and Suspect if its donor has differed.
           displayName: Conditions
           path: conditions
           x-descriptors:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:554301ae2d6a9ae53ee7ed26014d0d6abfb4ce4edcf2dff0e31517703aeabae0
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:1ab8beec074c602560f65a1f26b77bec06ba03606aad9e4bfc2e6da7696df9fb
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

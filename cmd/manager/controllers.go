@@ -35,6 +35,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tenant"
+	"github.com/keelson-dev/mysql-operator/internal/controller/verification"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/observability/audit"
@@ -62,8 +63,9 @@ func (f featureControllers) add(ctx context.Context, mgr ctrl.Manager) error {
 	imports, importsErr := metrics.NewImports(registry)
 	standbys, standbysErr := metrics.NewSites(registry)
 	tuning, tuningErr := metrics.NewAutopilot(registry)
+	verified, verifiedErr := metrics.NewVerification(registry)
 	collector, err := f.collector(mgr)
-	if err := errors.Join(backupsErr, importsErr, standbysErr, tuningErr, err); err != nil {
+	if err := errors.Join(backupsErr, importsErr, standbysErr, tuningErr, verifiedErr, err); err != nil {
 		return err
 	}
 	runner := taskpod.Runner{Client: f.Client, Uncached: f.Uncached, Fetcher: taskpod.HTTPFetcher{}}
@@ -87,6 +89,7 @@ func (f featureControllers) add(ctx context.Context, mgr ctrl.Manager) error {
 		&crashloop.Reconciler{Runner: runner, Collector: collector, Instances: f.pool, Platform: f.Platform, Events: f.Events, Clock: f.Clock},
 		&fleetupgrade.Reconciler{Client: mgr.GetClient(), Clock: f.Clock, Image: f.Platform.OperatorImage, Limit: f.options.upgradeLimit},
 		&flowcontrol.Reconciler{Client: f.Client, Observe: f.Instances.Observe, Instances: f.pool, Clock: f.Clock},
+		&verification.Reconciler{Client: f.Client, Observe: f.Instances.Observe, Instances: f.pool, Events: f.Events, Metrics: verified, Clock: f.Clock},
 	} {
 		err = errors.Join(err, controller.SetupWithManager(mgr))
 	}

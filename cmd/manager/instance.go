@@ -38,6 +38,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/spill"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/instance/verification"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -77,9 +78,10 @@ func runInstance(args []string) error {
 func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 	paths := cfg.Paths
 	sampling, inspecting := sampler.New(paths)
-	shared := &component.SharedPool{}     // a settings change can wait for a slow account statement (ADR 0055)
-	guarding := &component.SharedPool{}   // the guards run only short statements
-	throttling := &component.SharedPool{} // a primary runs only short statements here, and only a replica lags
+	shared := &component.SharedPool{}                                    // a settings change can wait for a slow account statement (ADR 0055)
+	guarding := &component.SharedPool{}                                  // the guards run only short statements
+	throttling := &component.SharedPool{}                                // a primary runs only short statements here, and only a replica lags
+	reading, locking := &component.SharedPool{}, &component.SharedPool{} // advice can wait, and locks are brief
 	banning, suspect := oversize.New(paths, guarding.DB)
 	keeper := room.New(paths.Cgroup, guarding.DB)
 	settings := online.Config{Paths: paths, PodUID: os.Getenv(naming.EnvPodUID), MemoryLimit: cfg.MemoryLimit, Room: keeper}
@@ -91,7 +93,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
 		longwrite.New(throttling.DB),
-		numbering.New(paths),
+		locking.From(numbering.New(paths)),
 		shared.From(online.New(settings)),
 		banning,
 		guarding.From(pressure.New(paths, suspect)),
@@ -100,9 +102,10 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		querylog.New(paths),
 		restore.NewService(),
 		instance.RoomComponent(keeper),
-		sampling, inspecting,
+		sampling, reading.From(inspecting),
 		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
+		verification.New(paths, verification.Pools{Reading: reading.DB, Locking: locking.DB, Guarding: guarding.DB}),
 	}, keeper
 }
 

@@ -70,6 +70,7 @@ type Progress struct {
 type BackupResult struct {
 	ID      string `json:"id"`
 	GTIDSet string `json:"gtidSet,omitempty"`
+	Donor   string `json:"donor,omitempty"`
 	// VolumeSnapshot is the name of the snapshot that the manifest names.
 	VolumeSnapshot string `json:"volumeSnapshot,omitempty"`
 	// Size is the number of stored bytes of one copy.

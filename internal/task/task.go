@@ -61,6 +61,9 @@ type Task struct {
 	Timeline plan.Timeline `json:"timeline,omitzero"`
 	// Writer is recorded in what a backup and the archiver store.
 	Writer plan.Writer `json:"writer,omitzero"`
+	// Suspect lists the backups that may have other rows than the primary had. A backup records them, and a restore
+	// prefers others.
+	Suspect []string `json:"suspect,omitempty"`
 	// IdentityFile holds the age identities. It is empty if there is no encryption.
 	IdentityFile string `json:"identityFile,omitempty"`
 	// SnapshotsFile holds the Snapshots. Without it, every VolumeSnapshot is taken to exist.

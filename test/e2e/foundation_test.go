@@ -48,11 +48,13 @@ func TestCoreThreeInstances(t *testing.T) {
 			t.Errorf("a write to a replica = %v, want that it is read-only", err)
 		}
 	})
+	becomes(t, c, time.Minute, replicasEqual)
 	expectNoWarnings(t, c)
 	t.Run("a reconcile of a steady cluster writes nothing, and an operator restart restarts nothing", func(t *testing.T) {
 		operatorRestartChangesNothing(t, now)
 	})
 	t.Run("commits are delayed while the replicas are slow and the catch-up time is bounded", func(t *testing.T) { slowReplicasDelayCommits(t, now, a) })
+	t.Run("a replica with another row is found and repaired", func(t *testing.T) { differenceIsRepaired(t, read(t, c)) })
 	t.Run("a killed mysqld of a replica restarts automatically", func(t *testing.T) { replicaKilled(t, now, a) })
 	t.Run("a killed primary is replaced, and no acknowledged write is lost", func(t *testing.T) { primaryKilled(t, now, a) })
 	t.Run("a replica that lost pod and volume is cloned again", func(t *testing.T) { replicaWiped(t, now, a) })

@@ -163,6 +163,7 @@ func converges(t *testing.T, c *mysqlv1.MySQLCluster) *mysqlv1.MySQLCluster {
 	now := ready(t, c, heavyTimeout)
 	awaitApplied(t, now, now)
 	equalSets(t, now)
+	expectNoDifference(t, c)
 	return now
 }
 

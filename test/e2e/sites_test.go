@@ -71,6 +71,9 @@ func TestCoreSiteSwitchover(t *testing.T) {
 	noOp := p.west.sql(t, "FLUSH PRIVILEGES; SELECT CONCAT(@@server_uuid, ':1')")
 	p.east.answers(t, "SELECT GTID_SUBSET('"+noOp+"', @@gtid_executed)", "1")
 	kubectl.shows(t, []string{"east", "west", "Standby"}, "sites")
+	if now := becomes(t, p.east.c, siteTimeout, replicasEqual); !strings.Contains(fmt.Sprint(now.Status.Conditions), naming.StandbySite+" had") {
+		t.Errorf("the standby was not compared: %+v", now.Status.Conditions)
+	}
 
 	if got := p.underLoad(t, func(load *framework.Load) { p.switchTo(t, p.west, load) }); got.Servers != 2 {
 		t.Errorf("%d servers acknowledged writes, want 2", got.Servers)
@@ -81,6 +84,22 @@ func TestCoreSiteSwitchover(t *testing.T) {
 	pod, err := env.Run(t.Context(), env.Application(user.Namespace, user.Name, user.Status.SecretName))
 	must(t, err)
 	app{Container: pod, cluster: p.west.c.Name}.expect(t, "SELECT CURRENT_USER()", "reports@%")
+}
+
+func TestSitesReportAStandbyThatDiffers(t *testing.T) {
+	p := newSites(t, "one_instance").start(t)
+	kubectl := install(t, p.east.c)
+	p.east.sql(t, "CREATE TABLE app.amounts (cents INT PRIMARY KEY); INSERT INTO app.amounts VALUES (100)")
+	p.west.answers(t, "SELECT cents FROM app.amounts", "100")
+	becomes(t, p.east.c, siteTimeout, replicasEqual)
+	kubectl.shows(t, []string{"Every replica has"}, "verify")
+	west := read(t, p.west.c)
+	plant(t, west, west.Status.Primary, "UPDATE app.amounts SET cents = 1")
+	kubectl.finds(t, naming.StandbySite, "amounts")
+
+	changeSpec(t, p.west.c, func(s *mysqlv1.MySQLClusterSpec) { s.Sites.Rebuild = &mysqlv1.SiteRebuild{Term: s.Sites.Primary.Term} })
+	becomes(t, p.east.c, siteTimeout, replicasEqual)
+	p.west.answers(t, "SELECT cents FROM app.amounts", "100")
 }
 
 func (p *sitePair) switchRepeatedly(t *testing.T) {

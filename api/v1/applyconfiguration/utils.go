@@ -170,6 +170,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RecoverySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RecoveryTarget"):
 		return &apiv1.RecoveryTargetApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("ReplicaDifference"):
+		return &apiv1.ReplicaDifferenceApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReplicationSpec"):
 		return &apiv1.ReplicationSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RestoreObject"):
@@ -228,6 +230,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.TLSSpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("UpdateStrategySpec"):
 		return &apiv1.UpdateStrategySpecApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("VerificationStatus"):
+		return &apiv1.VerificationStatusApplyConfiguration{}
 
 	}
 	return nil

@@ -2946,6 +2946,16 @@ spec:
                     maximum: 9
                     minimum: 1
                     type: integer
+                  verifyInterval:
+                    description: |-
+                      verifyInterval is the time between the starts of two passes that compare the replicas with the primary in the
+                      background, up to 8760h. The default is 24h. With 0s, they are compared only on request.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: verifyInterval must be between 0s and 8760h, for example
+                        168h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('8760h')
                 type: object
               resources:
                 description: |-
@@ -4353,8 +4363,8 @@ spec:
                     format: date-time
                     type: string
                   lastVerifyScheduleTime:
-                    description: lastVerifyScheduleTime is the scheduled time of the
-                      most recent restore drill.
+                    description: lastVerifyScheduleTime is the scheduled or requested
+                      time of the most recent restore drill.
                     format: date-time
                     type: string
                   nextScheduleTime:
@@ -4373,6 +4383,15 @@ spec:
                       writes, so the archive is usually ahead of it.
                     format: date-time
                     type: string
+                  suspect:
+                    description: suspect lists the snapshot IDs of the newest backups
+                      that have the condition Suspect. A restore prefers others.
+                    items:
+                      maxLength: 128
+                      type: string
+                    maxItems: 100
+                    type: array
+                    x-kubernetes-list-type: atomic
                   transactionsSinceFullBackup:
                     description: |-
                       transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
@@ -5906,6 +5925,82 @@ spec:
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
+                type: object
+              verification:
+                description: verification is the result of comparing the replicas
+                  with the primary. Do not edit it.
+                properties:
+                  answered:
+                    description: answered is the ID of the last verify request that
+                      has ended.
+                    maxLength: 64
+                    type: string
+                  differences:
+                    description: differences lists the replicas that differ, and those
+                      that did within the last day.
+                    items:
+                      description: ReplicaDifference is a replica whose data differs
+                        from the primary's.
+                      properties:
+                        accepted:
+                          description: accepted is true if the user has allowed the
+                            repair. Otherwise it lapses if the evidence for it does.
+                          type: boolean
+                        cleanTime:
+                          description: cleanTime is the start of its last pass without
+                            a difference. Its later backups are marked.
+                          format: date-time
+                          type: string
+                        endTime:
+                          description: endTime is when it was re-cloned, removed,
+                            promoted or found equal.
+                          format: date-time
+                          type: string
+                        incarnation:
+                          description: |-
+                            incarnation is the random ID of the instance's data. An instance with the same name and another incarnation is not a
+                            member.
+                          maxLength: 64
+                          type: string
+                        name:
+                          description: name is the name of the instance.
+                          maxLength: 64
+                          type: string
+                        objects:
+                          description: objects names up to ten tables, other definitions
+                            and accounts, each with the kind of its difference.
+                          items:
+                            maxLength: 512
+                            type: string
+                          maxItems: 10
+                          type: array
+                          x-kubernetes-list-type: atomic
+                        repairFrom:
+                          description: repairFrom is the primary from which it is
+                            to be re-cloned. It is empty while its data is kept.
+                          maxLength: 64
+                          type: string
+                      required:
+                      - incarnation
+                      - name
+                      type: object
+                    maxItems: 48
+                    type: array
+                    x-kubernetes-list-type: atomic
+                  incomplete:
+                    description: incomplete says why that request has not compared
+                      everything.
+                    maxLength: 512
+                    type: string
+                  percent:
+                    description: percent is the estimated progress of a running pass.
+                    format: int32
+                    type: integer
+                  verifiedTime:
+                    description: verifiedTime is the start of the last complete pass
+                      in which every replica had the primary's data.
+                    format: date-time
+                    type: string
                 type: object
             type: object
         required:

@@ -39,7 +39,7 @@ func (r Runner) backup(ctx context.Context, copies []*repository.Repository) err
 		return err
 	}
 	result.GTIDSet, result.Size, result.Copies = manifest.GTIDSet.String(), manifest.Size(), len(copies)
-	result.Warnings = manifest.Warnings
+	result.Warnings, result.Donor = manifest.Warnings, manifest.Donor
 	if snapshot := manifest.VolumeSnapshot; snapshot != nil {
 		result.VolumeSnapshot, result.Size = snapshot.Name, cmp.Or(snapshot.Size, result.Size)
 	}
@@ -92,7 +92,7 @@ func (r Runner) store(ctx context.Context, copies []*repository.Repository) (pla
 		return manifest, err
 	}
 	manifest.Method, manifest.Name, manifest.Schedule = request.Method, request.Name, request.Schedule
-	manifest.Writer = r.Task.Writer.ID
+	manifest.Writer, manifest.Suspect = r.Task.Writer.ID, r.Task.Suspect
 	// Rounding up keeps the time an upper bound, and exact in Kubernetes fields that have no fractional seconds.
 	manifest.Time = manifest.Time.UTC().Truncate(time.Second).Add(time.Second)
 	if request.Keep == 0 && request.RetentionDays > 0 {

@@ -66,6 +66,9 @@ func (w *restoration) finish(ctx context.Context, stage plan.Stage, r *replayer)
 		server.Kill()
 		return nil, err
 	}
+	if w.plan.Suspect {
+		w.mayDiffer(causeDonor, anyTable, w.plan.Backups[0].ID)
+	}
 	w.compareVariables(stage.Variables)
 	return server, nil
 }

@@ -115,7 +115,10 @@ func (w *restoration) warnAboutReplay(ctx context.Context, db *sql.DB) error {
 	if w.plan.Set.Equal(w.plan.Backups[0].GTIDSet) {
 		return nil
 	}
-	columns, errColumns := inexact.ZonedColumns(ctx, db)
+	columns, others, errColumns := inexact.SessionColumns(ctx, db)
+	for _, column := range others {
+		w.mayDiffer(causeSession, identifier.Quote(column[:2]...), column[2])
+	}
 	for _, column := range columns {
 		w.mayDiffer(causeZone, identifier.Quote(column[:2]...), column[2])
 	}

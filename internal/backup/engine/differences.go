@@ -28,6 +28,8 @@ const (
 	causeEngine  = "engine"
 	causeXA      = "xa"
 	causeImport  = "import"
+	causeSession = "session"
+	causeDonor   = "donor"
 )
 
 // anyTable stands for the tables of a difference that the data does not name.
@@ -64,6 +66,11 @@ func findingOf(t task.Task, timeline string, differences []difference) finding.F
 			"ALTER TABLE assigns; a target before that statement, or after the next full backup, is exact"},
 		{causeZone, "generated columns of %s may differ from the source's if a client has written with another time_zone " +
 			"than the default since the backup; the end of a full backup is exact"},
+		{causeSession, "generated columns of %s may differ from the source's if a client has written with its own " +
+			"div_precision_increment, lc_time_names, default_week_format or block_encryption_mode since the backup; the end of a full " +
+			"backup is exact"},
+		{causeDonor, "the rows of %s may differ from the source's, because the backup was taken from a replica that was later " +
+			"found to differ from the primary; a target after the next full backup is exact"},
 		{causeRebuild, "generated columns or full-text indexes of %s may differ from the source's, because a dump does not " +
 			"hold them exactly; a physical backup does"},
 		{causeCopy, "columns of %s may differ from the source's, because SQL cannot copy them exactly; the Job's log names them, and " +

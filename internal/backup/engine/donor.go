@@ -228,7 +228,7 @@ func (d donor) describe(ctx context.Context, manifest *plan.Manifest) error {
 	if err != nil {
 		return fmt.Errorf("read the settings of donor %s: %w", d.Name, err)
 	}
-	manifest.Settings = map[string]string{"lower_case_table_names": lowerCase, "innodb_page_size": pageSize}
+	manifest.Donor, manifest.Settings = d.Name, map[string]string{"lower_case_table_names": lowerCase, "innodb_page_size": pageSize}
 	if manifest.Variables, err = source.Variables(ctx, d.db); err == nil {
 		manifest.Extensions, err = listExtensions(ctx, d.db)
 	}

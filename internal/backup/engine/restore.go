@@ -123,7 +123,7 @@ func (r Runner) request() (plan.Request, error) {
 	target := r.Task.Restore
 	request := plan.Request{
 		Timeline: r.Task.Timeline.ID, Current: target.Current, SnapshotID: target.SnapshotID,
-		Time: target.Time, GTID: target.GTID, BeforeGTID: target.BeforeGTID,
+		Time: target.Time, GTID: target.GTID, BeforeGTID: target.BeforeGTID, Suspect: r.Task.Suspect,
 	}
 	if target.GTIDSet != nil {
 		set, err := gtid.Parse(*target.GTIDSet)

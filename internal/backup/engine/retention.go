@@ -71,7 +71,7 @@ func (p *pruning) run(ctx context.Context, t task.Task) error {
 	policy := plan.Retention{
 		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
 		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,
-		Pins: p.pins, Yield: p.yield,
+		Suspect: t.Suspect, Pins: p.pins, Yield: p.yield,
 	}
 	list, err := store.decide(func() ([]plan.Expired, error) {
 		return plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), policy)
@@ -162,7 +162,7 @@ func (r Runner) delete(ctx context.Context, copies []*repository.Repository) err
 		if err != nil {
 			return err
 		}
-		if refusal := plan.CheckDeletable(h, id, pins, time.Now()); refusal != nil {
+		if refusal := plan.CheckDeletable(h, id, r.Task.Suspect, pins, time.Now()); refusal != nil {
 			result.Warnings = append(result.Warnings, repo.String()+": "+refusal.Error())
 			continue
 		}

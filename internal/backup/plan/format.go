@@ -52,6 +52,10 @@ type Manifest struct {
 	Schedule string `json:"schedule,omitempty"`
 	// Writer is the ID of the Writer. Release 0.3.0 did not record it.
 	Writer string `json:"writer,omitempty"`
+	// Donor is the instance that a full backup was taken from. Releases before 0.6.0 did not record it.
+	Donor string `json:"donor,omitempty"`
+	// Suspect lists earlier backups whose donors were found to differ from the primary.
+	Suspect []string `json:"suspect,omitempty"`
 	// Time is a moment by which every transaction in GTIDSet had been committed.
 	Time time.Time `json:"time"`
 	// Expires is the end of the retention period. It is zero for a backup that is retained by count.

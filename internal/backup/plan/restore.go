@@ -30,6 +30,8 @@ type Request struct {
 	Time              time.Time
 	GTID, BeforeGTID  string
 	Set               *gtid.Set
+	// Suspect adds to the backups that the manifests list as suspect.
+	Suspect []string
 }
 
 func (r Request) transaction() string { return cmp.Or(r.GTID, r.BeforeGTID) }
@@ -43,6 +45,8 @@ type Restore struct {
 	Backups []Manifest
 	// Binlogs hold the rest of Set, in order. They can also hold transactions outside it, which must not be applied.
 	Binlogs []Binlogs
+	// Suspect is true if the full backup may have other rows than the primary had.
+	Suspect bool
 }
 
 // Binlogs are consecutive segments of one run.
@@ -62,6 +66,8 @@ type planner struct {
 	unusable []string
 	// physicalOf limits the choice to the physical backups of a MySQL series, unless it is nil.
 	physicalOf *string
+	// avoidSuspect excludes the suspect backups.
+	avoidSuspect bool
 }
 
 // ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target.
@@ -104,19 +110,33 @@ func Fallback(store Store, timelines Timelines, request Request, failed Restore,
 	return planner{store: store, timelines: timelines, request: request, unusable: unusable}.reach(h, failed.Set)
 }
 
-// reach finds a base backup and the binlogs from it to the set. An older physical backup is preferred to a logical one,
-// whose dump does not preserve every value.
+// reach finds a base backup and the binlogs from it to the set. A suspect backup is the last choice.
 func (p planner) reach(h History, set gtid.Set) (Restore, error) {
+	first, err := p.reachExactly(h, set)
+	if err != nil || !first.Suspect || p.request.SnapshotID != "" {
+		return first, err
+	}
+	p.avoidSuspect = true
+	return reachOr(first, p.reachExactly, h, set)
+}
+
+// reachOr returns another plan if the stored data allows one.
+func reachOr(otherwise Restore, reach func(History, gtid.Set) (Restore, error), h History, set gtid.Set) (Restore, error) {
+	better, err := reach(h, set)
+	if _, refused := errors.AsType[RefusalError](err); refused || errors.Is(err, ErrDamaged) {
+		return otherwise, nil
+	}
+	return better, err
+}
+
+// reachExactly prefers an older physical backup to a logical one, whose dump does not preserve every value.
+func (p planner) reachExactly(h History, set gtid.Set) (Restore, error) {
 	newest, err := p.reachFromNewest(h, set)
 	if err != nil || newest.Backups[0].Method != Logical || p.request.SnapshotID != "" {
 		return newest, err
 	}
 	p.physicalOf = new(newest.Backups[0].series())
-	exact, err := p.reachFromNewest(h, set)
-	if _, refused := errors.AsType[RefusalError](err); refused || errors.Is(err, ErrDamaged) {
-		return newest, nil
-	}
-	return exact, err
+	return reachOr(newest, p.reachFromNewest, h, set)
 }
 
 // reachFromNewest continues from a backup of an ancestor if the timeline has no fitting backup yet.
@@ -133,7 +153,7 @@ func (p planner) reachFromNewest(h History, set gtid.Set) (Restore, error) {
 		histories = slices.Insert(histories, 0, current)
 		if backups := p.base(current, set); backups != nil {
 			binlogs, err := p.binlogs(histories, set.Subtract(backups[len(backups)-1].GTIDSet))
-			return Restore{Timeline: h.Timeline.ID, Set: set, Backups: backups, Binlogs: binlogs}, err
+			return Restore{Timeline: h.Timeline.ID, Set: set, Backups: backups, Binlogs: binlogs, Suspect: current.isSuspect(backups[0], p.request.Suspect)}, err
 		}
 	}
 	return Restore{}, p.noBase(h)
@@ -148,7 +168,7 @@ func (p planner) base(h History, set gtid.Set) []Manifest {
 		if !wanted || !early || !set.Contains(backup.GTIDSet) {
 			continue
 		}
-		if chain, err := h.chain(backup); err == nil && !slices.ContainsFunc(chain, p.isUnusable) {
+		if chain, err := h.chain(backup); err == nil && !slices.ContainsFunc(chain, p.isUnusable) && (!p.avoidSuspect || !h.isSuspect(chain[0], p.request.Suspect)) {
 			return chain
 		}
 	}

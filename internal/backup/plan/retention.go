@@ -25,7 +25,9 @@ type Retention struct {
 	Yield string
 	// HandedOver are timelines whose cluster, according to the user, no longer exists.
 	HandedOver []string
-	Pins       Pins
+	// Suspect adds to the backups that the manifests list as suspect.
+	Suspect []string
+	Pins    Pins
 }
 
 // Expired is what retention deletes from one timeline.
@@ -41,9 +43,9 @@ type Expired struct {
 // ForRetention decides what may be deleted from the current timeline and from those that it has provably replaced.
 // Every other timeline may belong to a cluster that still runs, even if the current one was restored from it.
 //
-// It never deletes the last usable full backup, the parent of a retained backup, what a pin holds, or anything that a
-// restore within the window needs, unless Yield shortens that. If it cannot read an earlier timeline, it returns the
-// others with the error.
+// It never deletes the last usable full backup or the last one that is not suspect, the parent of a retained backup,
+// what a pin holds, or anything that a restore within the window needs, unless Yield shortens that. If it cannot read
+// an earlier timeline, it returns the others with the error.
 func ForRetention(store Store, timelines Timelines, current Timeline, policy Retention) ([]Expired, error) {
 	h, err := store.History(current)
 	if err != nil {
@@ -86,12 +88,13 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	delete(keep, p.Yield)
 	// Without an archive, only the newest backup has the latest point. The next incremental backup builds on it too.
 	keep[full[len(full)-1].ID], keep[h.Backups[len(h.Backups)-1].ID] = true, true
+	keep[full[h.lastTrusted(full, p.Suspect)].ID] = true
 	pins.keep(h, keep)
 	p.keepOfOtherWriters(h, keep)
 	if p.Window == 0 || len(h.Runs) == 0 {
 		return Expired{Backups: h.allBut(keep)}, nil
 	}
-	base := full[max(countUpTo(full, p.Now.Add(-p.Window))-1, p.firstAfterYield(h, full, keep))]
+	base := full[max(h.lastTrusted(full[:countUpTo(full, p.Now.Add(-p.Window))], p.Suspect), p.firstAfterYield(h, full, keep))]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)
 	expired := Expired{Backups: h.allBut(keep), Base: base}
@@ -123,8 +126,9 @@ func (p Retention) forReplaced(store Store, h, current History) (Expired, error)
 	return expired, nil
 }
 
-// CheckDeletable refuses to delete the last usable full backup, the parent of another backup, and a pinned backup.
-func CheckDeletable(h History, id string, pins Pins, now time.Time) error {
+// CheckDeletable refuses to delete the last usable full backup or the last one that is not suspect, the parent of
+// another backup, and a pinned backup.
+func CheckDeletable(h History, id string, suspect []string, pins Pins, now time.Time) error {
 	for _, backup := range h.Backups {
 		if backup.Parent == id {
 			return refuse("backup %s was kept because incremental backup %s builds on it", id, backup.ID)
@@ -132,6 +136,10 @@ func CheckDeletable(h History, id string, pins Pins, now time.Time) error {
 	}
 	if full := h.usableFullBackups(); len(full) == 1 && full[0].ID == id {
 		return refuse("backup %s was kept because it is the last full backup", id)
+	}
+	trusted := slices.DeleteFunc(h.usableFullBackups(), func(b Manifest) bool { return h.isSuspect(b, suspect) })
+	if len(trusted) == 1 && trusted[0].ID == id {
+		return refuse("backup %s was kept because all other full backups are suspect", id)
 	}
 	for _, pin := range pins.on(h.Timeline.ID, now) {
 		if pin.holds(id) {

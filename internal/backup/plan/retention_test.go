@@ -32,7 +32,7 @@ func TestRetentionKeepsTheWindowRestorable(t *testing.T) {
 			expired := c.prune(t, plan.Retention{Window: window})["a"]
 			backups, segments, runs = backups+len(expired.Backups), segments+len(expired.Segments), runs+len(expired.Runs)
 			for request, want := range requests {
-				c.expect(t, request, want)
+				c.expect(t, *request, want)
 			}
 			if t.Failed() {
 				t.Fatalf("seed %d", seed)
@@ -65,9 +65,9 @@ func (c *cluster) randomStep(random *rand.Rand) bool {
 }
 
 // restorable returns the requests that succeed now and must keep succeeding. It checks their results against the model.
-func (c *cluster) restorable(t *testing.T, window time.Duration) map[plan.Request]gtid.Set {
+func (c *cluster) restorable(t *testing.T, window time.Duration) map[*plan.Request]gtid.Set {
 	t.Helper()
-	requests := map[plan.Request]gtid.Set{{}: c.executed}
+	requests := map[*plan.Request]gtid.Set{{}: c.executed}
 	recoverable := c.history.Range()
 	for at := c.now.Add(-window); !at.After(c.now); at = at.Add(time.Hour) {
 		got, err := c.restore(plan.Request{Time: at})
@@ -75,14 +75,14 @@ func (c *cluster) restorable(t *testing.T, window time.Duration) map[plan.Reques
 		case err == nil && !got.Equal(c.at(at)):
 			t.Errorf("restore to %s = %s; want %s", at, got, c.at(at))
 		case err == nil:
-			requests[plan.Request{Time: at}] = got
+			requests[&plan.Request{Time: at}] = got
 		case !at.Before(recoverable.From) && !at.After(recoverable.To):
 			t.Errorf("restore to %s, within %+v: %v", at, recoverable, err)
 		}
 	}
 	for _, backup := range c.history.Backups {
 		if backup.Expires.After(c.now) {
-			requests[plan.Request{SnapshotID: backup.ID}] = backup.GTIDSet
+			requests[&plan.Request{SnapshotID: backup.ID}] = backup.GTIDSet
 		}
 	}
 	return requests
@@ -105,7 +105,7 @@ func TestRetentionByCountTouchesOnlyItsSchedule(t *testing.T) {
 func TestRetentionKeepsTheLastFullBackupAndParents(t *testing.T) {
 	c := newStore().cluster("a", "", gtid.Set{})
 	full := c.backup(plan.Physical, time.Hour)
-	deletable := func(id string) bool { return plan.CheckDeletable(*c.history, id, nil, c.now) == nil }
+	deletable := func(id string) bool { return plan.CheckDeletable(*c.history, id, nil, nil, c.now) == nil }
 	if got := c.prune(t, plan.Retention{Now: c.now.Add(100 * week)})["a"]; len(got.Backups) > 0 || deletable(full.ID) {
 		t.Errorf("the last full backup may be deleted: %+v", got)
 	}
@@ -123,8 +123,22 @@ func TestRetentionKeepsTheLastCompleteBackup(t *testing.T) {
 	broken := c.backup(plan.Physical, time.Hour)
 	c.history.Incomplete = map[string]bool{broken.ID: true}
 	got := c.prune(t, plan.Retention{Now: c.now.Add(2 * week), Window: week})["a"]
-	if !slices.Equal(got.Backups, []string{old.ID}) || len(got.Segments) > 0 || plan.CheckDeletable(*c.history, good.ID, nil, c.now) == nil {
+	if !slices.Equal(got.Backups, []string{old.ID}) || len(got.Segments) > 0 || plan.CheckDeletable(*c.history, good.ID, nil, nil, c.now) == nil {
 		t.Errorf("deleted %+v; want only %s, and %s to count as the last full backup", got, old.ID, good.ID)
+	}
+}
+
+func TestRetentionKeepsTheLastBackupThatIsNotSuspect(t *testing.T) {
+	for _, window := range []time.Duration{0, week} {
+		c := newStore().cluster("a", "", gtid.Set{})
+		old, good := c.backup(plan.Physical, time.Hour), c.backup(plan.Physical, time.Hour)
+		c.write(2)
+		suspect := []string{c.backup(plan.Physical, time.Hour).ID}
+		c.write(1)
+		got := c.prune(t, plan.Retention{Now: c.now.Add(2 * week), Window: window, Suspect: suspect})["a"]
+		if !slices.Equal(got.Backups, []string{old.ID}) || len(got.Segments) > 0 || plan.CheckDeletable(*c.history, good.ID, suspect, nil, c.now) == nil {
+			t.Errorf("deleted %+v; want only %s, and %s to be kept", got, old.ID, good.ID)
+		}
 	}
 }
 
@@ -235,7 +249,7 @@ func TestYieldShortensTheWindowOnlyByWhatItDeletes(t *testing.T) {
 		t.Errorf("the range begins at %s, want %s", from, full[2].Time)
 	}
 	for request, want := range c.restorable(t, week) {
-		c.expect(t, request, want)
+		c.expect(t, *request, want)
 	}
 
 	c.backup(plan.Incremental, week)

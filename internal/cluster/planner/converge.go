@@ -245,7 +245,7 @@ func (c *convergence) cloneOrdered() bool {
 // donor prefers an in-sync replica, to keep load off the primary. A closed primary is idle, so it is used instead of a
 // replica, which would have to stop its applier. A donor always has complete data of this cluster (I3).
 func (c *convergence) donor(recipient Instance) (string, bool) {
-	if c.v.HA.Opened {
+	if c.v.HA.Opened && !recipient.Differs {
 		sets, _ := c.report.GTID.Get()
 		for _, i := range c.v.Instances {
 			// The clone must include everything the primary has purged. After a dump is imported with GTID_PURGED, only the
@@ -272,7 +272,7 @@ const maxDonorLag = 5 * time.Second
 func mayDonate(v View, i Instance) bool {
 	r, live := i.live()
 	s, running := r.Server.Get()
-	if r.tooLoadedToDonate() {
+	if r.tooLoadedToDonate() || i.Differs {
 		return false
 	}
 	return live && running && i.Name != v.HA.Primary && r.keepsRunning() && !s.NeedsClone &&

@@ -96,6 +96,9 @@ func (d delay) refusal(primary, target string) string {
 func (v View) whyNoTarget(primary Report) string {
 	first := delayBacklog
 	replicas, _ := eligibleReplicas(v, primary)
+	if replicas = slices.DeleteFunc(replicas, v.withholds); len(replicas) == 0 {
+		return "the data of the replicas differs from the primary's; see the condition ReplicasVerified"
+	}
 	for _, i := range replicas {
 		first = min(first, v.delayOf(primary, i))
 	}

@@ -16,14 +16,18 @@ func (i Instance) fillsWithRelayLogs() bool {
 // canSpareDonor reports whether minInSync members work without the donor. That also applies with Preferred: a backup
 // is no reason to accept writes with fewer copies.
 func (v View) canSpareDonor(donor Instance) bool {
+	return v.HA.Opened && v.copiesWithout(donor) >= max(v.HA.MinInSync, v.Spec.MinInSync)
+}
+
+// copiesWithout counts the other members of the in-sync set that work.
+func (v View) copiesWithout(i Instance) (copies int) {
 	p, r, _ := v.primary()
-	copies := 0
 	for _, m := range v.HA.InSync {
-		if _, lost := memberLost(v, r, m); m.Name == p.Name || m.Name != donor.Name && !lost {
+		if _, lost := memberLost(v, r, m); m.Name == p.Name || m.Name != i.Name && !lost {
 			copies++
 		}
 	}
-	return v.HA.Opened && copies >= max(v.HA.MinInSync, v.Spec.MinInSync)
+	return copies
 }
 
 // pausesDonor reports whether a donor's receiver must be stopped. A paused donor that gets a source again aborts its

@@ -112,6 +112,7 @@ func rankCandidates(v View, answers []Instance) []Instance {
 			-compareBool(v.opensWithinBound(a, answers), v.opensWithinBound(b, answers)),
 			-cmp.Compare(countCompatible(a, answers), countCompatible(b, answers)),
 			-cmp.Compare(a.held().Count(), b.held().Count()),
+			compareBool(a.Differs, b.Differs),
 			compareBool(a.farBehind(maxFailoverLag), b.farBehind(maxFailoverLag)),
 			-compareBool(a.Name == v.HA.Target, b.Name == v.HA.Target),
 			compareBool(a.LastResort, b.LastResort),
@@ -125,6 +126,9 @@ func rankCandidates(v View, answers []Instance) []Instance {
 func whyNotChosen(winner, i Instance) string {
 	if lacks := winner.held().Subtract(i.held()); !lacks.IsEmpty() {
 		return fmt.Sprintf("%s lacks %s, which %s has", i.Name, lacks, winner.Name)
+	}
+	if i.Differs && !winner.Differs {
+		return i.whyDiffers()
 	}
 	if i.catchUp() > winner.catchUp()+time.Second {
 		return fmt.Sprintf("%s needs longer than %s to apply its backlog", i.Name, winner.Name)

@@ -58,6 +58,9 @@ func whyRemove(v View, primary Report, m Member) (reason Reason, why string) {
 	if i.FenceWanted {
 		return ReasonInstanceFenced, m.Name + " is marked for fencing"
 	}
+	if v.repairs(i) {
+		return ReasonRepairingReplica, i.whyDiffers()
+	}
 	if i.fillsWithRelayLogs() && v.canSpareDonor(i) {
 		return ReasonReplicaLost, m.Name + whyDonorPaused
 	}
@@ -127,10 +130,10 @@ func startRejoinCooldown(ha *HA, instance string, now time.Time, length time.Dur
 	ha.Resting = append(ha.Resting, Rest{Instance: instance, Until: now.Add(length)})
 }
 
-// joinBlocked reports whether an instance may not join: it is about to stop, or it is in a cooldown and is not needed.
-// Without the second condition, writes would wait a minute for the only remaining replica.
+// joinBlocked reports whether an instance may not join: it is about to stop or be re-cloned, or it is in a cooldown
+// and is not needed. Without the last condition, writes would wait a minute for the only remaining replica.
 func (v View) joinBlocked(i Instance) bool {
-	return i.Deleting || i.FenceWanted || v.enoughInSync() &&
+	return i.Deleting || i.FenceWanted || v.repairs(i) || v.isReplaced(i) || v.enoughInSync() &&
 		slices.ContainsFunc(v.HA.Resting, func(r Rest) bool { return r.Instance == i.Name && v.inCooldown(r.Until, slowReplicaCooldown) })
 }
 

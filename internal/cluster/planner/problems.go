@@ -111,8 +111,8 @@ const (
 	ReasonProvisioning Reason = "Provisioning"
 	// ReasonJoiningReplica means that a replica is catching up or cannot start. The message says why.
 	ReasonJoiningReplica Reason = "JoiningReplica"
-	// ReasonRepairingReplica means that a replica can no longer replicate. It is rewound or re-cloned as soon as that is
-	// safe.
+	// ReasonRepairingReplica means that a replica can no longer replicate, or that its data differs from the primary's. It
+	// is rewound or re-cloned as soon as that is safe.
 	ReasonRepairingReplica Reason = "RepairingReplica"
 	// ReasonReplicaRefused means that the operator does not use or repair an instance: it has errant transactions, holds
 	// data of another cluster, or is unusable. If the message names a setting to revert, revert it and delete only the
@@ -172,7 +172,7 @@ func problems() []problem {
 		{"The primary has lost its data, and no instance can replace it", "Report what is missing", primaryLost},
 		{"The primary is unreachable, and there is no second witness", "Take no action", primaryUnreachable},
 		{"A switchover is in progress", "Promote the target once the old primary is closed and enough instances hold its transactions; after the deadline, reopen the old primary", switchOver},
-		{"A member of the in-sync set is lost, delays commits, has errant transactions, is a donor with little space, or is marked for fencing", "Remove it from the set, so that commits wait only for the others", dropMember},
+		{"A member of the in-sync set is lost, delays commits, has errant transactions, is a donor with little space, or is marked for fencing or for a repair of its rows", "Remove it from the set, so that commits wait only for the others", dropMember},
 		{"A lost member cannot be removed, and only the primary can be the clone donor", "Close the primary during the clone, because a server with a waiting commit cannot be cloned", reseed},
 		{"The primary is closed, and enough members hold its transactions", "Open the primary", openPrimary},
 		{"The user requests another primary, or the primary is marked for fencing, its pod is terminating, or its node is cordoned", "Start a switchover, or report why it cannot start", beginSwitchover},
@@ -180,7 +180,7 @@ func problems() []problem {
 		{"A replica has nearly caught up", "Make commits wait for it, so that it can join the in-sync set", joinMember},
 		{"`minInSync` was changed", "Record the new value", recordSettings},
 		{"An instance has errant transactions", "Record them as discarded before anything is removed", discard},
-		{"A replica can no longer replicate", "Re-clone it", reprovision},
+		{"A replica can no longer replicate, or its rows are to be repaired", "Re-clone it", reprovision},
 		{"A following primary has applied the whole outside history, which has ended", "Let it accept writes", endFollowing},
 		{"An instance is not in its desired state", "Send it the command for that state", converge},
 	}

@@ -141,10 +141,14 @@ func (v View) mustClone(primary Report, i Instance) string {
 	if v.isDiscarded(i) && !rewindable(i) {
 		return i.whyErrant()
 	}
-	if !broken(i) || mayHaveMore(primary, i) {
-		return ""
+	switch {
+	case mayHaveMore(primary, i):
+	case broken(i):
+		return whyBroken(i)
+	case v.repairs(i) && v.primaryUpToDate(primary): // it no longer waits for the replica
+		return i.whyDiffers()
 	}
-	return whyBroken(i)
+	return ""
 }
 
 // reprovisioning reports whether the data recorded in Reprovision still exists or is being replaced. The re-clone is

@@ -189,10 +189,13 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 		if d := v.delayOf(primary, i); d != noDelay {
 			refused[i.Name] = d.refusal(v.HA.Primary, i.Name)
 		}
+		if v.withholds(i) {
+			refused[i.Name] = i.whyDiffers() + "; if its data is the right one, add --force"
+		}
 		return refused[i.Name] != ""
 	})
 	slices.SortFunc(targets, func(a, b Instance) int {
-		return cmp.Or(compareBool(a.Leaving, b.Leaving), compareBool(a.LastResort, b.LastResort),
+		return cmp.Or(compareBool(a.Differs, b.Differs), compareBool(a.Leaving, b.Leaving), compareBool(a.LastResort, b.LastResort),
 			compareBool(a.isDonor(), b.isDonor()), compareBool(a.loadsBufferPool(), b.loadsBufferPool()),
 			compareBacklogs(a, b), cmp.Compare(a.Ordinal, b.Ordinal))
 	})

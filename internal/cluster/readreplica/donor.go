@@ -47,8 +47,8 @@ func (v View) assignDonor(decisions []Decision) {
 }
 
 // donor prefers a read replica, because a member's stopped applier would lengthen a failover to it. The primary is the
-// donor only if no replica could be, or if -ro would lose its last endpoint, because a donor serves no reads. A replica
-// that is merely busy is waited for. It returns "" if there is no donor.
+// donor only for a repair of rows, if no replica could be, or if -ro would lose its last endpoint, because a donor
+// serves no reads. A replica that is merely busy is waited for. It returns "" if there is no donor.
 func (v View) donor(recipient Replica, decisions []Decision) string {
 	var replicas []Member
 	for _, d := range decisions {
@@ -60,7 +60,7 @@ func (v View) donor(recipient Replica, decisions []Decision) string {
 	replicas = append(replicas, v.Members...)
 	lastEndpoint := len(replicas) == 1 && replicas[0].MayDonate
 	candidates := slices.DeleteFunc(slices.DeleteFunc(replicas, incompatible), func(m Member) bool { return m.SpaceLow })
-	if (len(candidates) == 0 || lastEndpoint) && !incompatible(v.Primary) {
+	if (len(candidates) == 0 || lastEndpoint || recipient.Report.Repair) && !incompatible(v.Primary) {
 		candidates = []Member{v.Primary}
 	}
 	for _, m := range candidates {

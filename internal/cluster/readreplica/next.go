@@ -200,6 +200,8 @@ func (v View) reported(r Replica) Decision {
 		return r.in(mysqlv1.ReadReplicaDiverged, "it has transactions that the primary lacks").with(ActionClone)
 	case report.Broken != "":
 		return r.in(mysqlv1.ReadReplicaDiverged, "it cannot replicate: "+report.Broken).with(ActionClone)
+	case report.Repair:
+		return r.in(mysqlv1.ReadReplicaDiverged, report.Differs).with(ActionClone)
 	}
 	return v.follow(r)
 }
@@ -263,6 +265,8 @@ func (v View) traffic(r Replica) Decision {
 		limit /= 2
 	}
 	switch {
+	case report.Differs != "":
+		return r.in(mysqlv1.ReadReplicaDiverged, report.Differs)
 	case !report.Ready:
 		return r.in(mysqlv1.ReadReplicaPending, cmp.Or(report.Why, "waiting for mysqld to start and connect to the primary"))
 	case !current || report.Lag < 0 || report.Lag > limit:

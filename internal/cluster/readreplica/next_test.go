@@ -131,12 +131,16 @@ func TestNextRoutesReads(t *testing.T) {
 			v.Primary.Name, b.Pod.Selected = "m1", false
 		}, "2, Serving* Follow m1, CatchingUp Follow m1"},
 		{"older than the primary", func(_ *View, _, b *Replica) { b.Report.Server, b.Report.Data = v84, v84 }, "2, Serving*, Pending Follow"},
+		{"other rows", func(_ *View, _, b *Replica) { b.Report.Differs = "why" }, "2, Serving*, Diverged"},
 	})
 }
 
 func TestNextClones(t *testing.T) {
 	run(t, []testCase{
 		{"from a read replica", func(_ *View, _, b *Replica) { empty(b) }, "2, Serving*, Pending Clone r0"},
+		{"other rows, from the primary", func(_ *View, _, b *Replica) {
+			b.Pod.Selected, b.Report.Differs, b.Report.Repair = false, "why", true
+		}, "2, Serving*, Diverged Clone m0"},
 		{"one at a time, from a member", func(v *View, a, b *Replica) {
 			v.Members = append(v.Members, Member{Name: "m2", Version: v97, MayDonate: true})
 			empty(a)

@@ -104,6 +104,9 @@ type Report struct {
 	Source  string
 	// Errant is true if it has transactions that the current primary lacks.
 	Errant bool
+	// Differs explains that its rows are not the primary's, or is empty. Repair is true if it is to be re-cloned for that.
+	Differs string
+	Repair  bool
 	// Broken explains why it cannot replicate from the current primary any more.
 	Broken string
 	// Lag is negative if it is unknown.

@@ -19,7 +19,7 @@ func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 		headless(in),
 		Expose(writes(in), in.Cluster.Spec.Services.RW),
 		Expose(service(in, naming.ServiceRO(name), traffic), in.Cluster.Spec.Services.RO),
-		service(in, naming.ServiceR(name), Selector(in.Cluster)),
+		service(in, naming.ServiceR(name), anyInstance(in.Cluster)),
 	}
 }
 
@@ -77,4 +77,14 @@ func ServicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguratio
 		WithAppProtocol("tcp").
 		WithPort(port).
 		WithTargetPort(intstr.FromString(name))
+}
+
+// anyInstance selects by a label of the operator only while a replica differs. Otherwise a recreated pod gets reads
+// also while the operator is down.
+func anyInstance(cluster *mysqlv1.MySQLCluster) map[string]string {
+	selector := Selector(cluster)
+	if len(cluster.Status.Differences()) > 0 {
+		selector[naming.LabelRows] = naming.RowsTrusted
+	}
+	return selector
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/advice"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/rules"
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -140,12 +141,7 @@ func haQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
 	if ha := c.Status.HA; ha.Step != "" && ha.StepDeadline != nil && now.Before(ha.StepDeadline.Time) {
 		return haQuiet
 	}
-	if n := len(c.Status.Decisions); n > 0 {
-		if age := now.Sub(c.Status.Decisions[n-1].Time.Time); age >= 0 && age < haQuiet {
-			return haQuiet - age
-		}
-	}
-	return 0
+	return clusterstate.HAQuietTime(c, now)
 }
 
 // run returns the time until the next step.

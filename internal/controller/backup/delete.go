@@ -163,6 +163,7 @@ func (r *Reconciler) deletionPod(ctx context.Context, backup *mysqlv1.MySQLBacku
 			Source:   source,
 			Timeline: plan.Timeline{ID: backup.Status.Timeline},
 			Backup:   &task.Backup{ID: backup.Status.SnapshotID, Name: backup.Name},
+			Suspect:  spec.SuspectIDs(cluster),
 		},
 	}, err
 }

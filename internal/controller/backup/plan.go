@@ -67,8 +67,8 @@ func method(backup *mysqlv1.MySQLBackup, settings mysqlv1.BackupSpec) plan.Metho
 func donors(c *mysqlv1.MySQLCluster) []string {
 	var inSync, others []string
 	for _, instance := range c.Status.Instances {
-		switch {
-		case !instance.Ready || instance.Name == c.Status.HA.Primary || !spec.MatchesData(c, instance):
+		switch differs, _ := c.Status.Differs(instance.Name, ""); {
+		case differs || !instance.Ready || instance.Name == c.Status.HA.Primary || !spec.MatchesData(c, instance):
 		case instance.InSync:
 			inSync = append(inSync, instance.Name)
 		default:

@@ -125,6 +125,8 @@ func (s *state) fullBackupNeeded() string {
 		return "the storage path has no full backup of the current data"
 	case spec.PredatesUpgrade(s.cluster, s.lastFull()):
 		return "the newest full backup is of the MySQL series before the upgrade"
+	case s.lastIsSuspect():
+		return "the newest full backup may have the data of a replica that differs from the primary"
 	case s.hasGap():
 		return "the binlog archive has a gap"
 	case s.replaysNumbering():

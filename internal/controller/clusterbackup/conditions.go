@@ -37,7 +37,7 @@ func (s *state) conditions() []kube.Condition {
 	if s.archives() {
 		list = append(list, s.binlogsArchived())
 	}
-	if s.settings.VerifySchedule != "" {
+	if s.settings.VerifySchedule != "" || !s.drillRequest().IsZero() {
 		list = append(list, s.backupVerified())
 	}
 	if c, applies := s.storagePathExclusive(); applies {
@@ -197,8 +197,9 @@ func (s *state) backupVerified() kube.Condition {
 	if s.drillResult != nil {
 		c, found = *s.drillResult, true
 	}
-	// A success says nothing about another timeline or storage path, or about backups that have disappeared since.
-	if outdated := s.lastFull() == nil || s.missingFull() != nil; found && (c.Status != metav1.ConditionTrue || !outdated) {
+	// A success says nothing about another timeline or storage path, or about backups that have disappeared or become
+	// suspect since.
+	if outdated := s.lastFull() == nil || s.missingFull() != nil || s.lastIsSuspect(); found && (c.Status != metav1.ConditionTrue || !outdated) {
 		return c
 	}
 	return kube.Condition{

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"sync"
-	"time"
 
 	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
@@ -28,6 +27,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
@@ -87,7 +87,7 @@ func progressed(e event.UpdateEvent) bool {
 		switch o := object.(type) {
 		case *mysqlv1.MySQLCluster:
 			return fmt.Sprint(operation.WaitForPrimary(operation.ScheduledBackup, o), o.Status.ReadyReplicas,
-				ptr.Deref(o.Status.Restore, mysqlv1.ClusterRestoreStatus{}).Step)
+				ptr.Deref(o.Status.Restore, mysqlv1.ClusterRestoreStatus{}).Step, spec.SuspectIDs(o))
 		case *mysqlv1.MySQLBackup:
 			return fmt.Sprint(o.Generation, o.Status.Phase, spec.Expired(o))
 		}
@@ -145,7 +145,7 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 		return errors.Join(r.reconcilePVC(ctx, s), r.reportDuringFinalBackup(ctx, s))
 	}
 	err := r.reconcileSecret(ctx, s)
-	if wait := haQuietTime(s.cluster, s.now); wait > 0 {
+	if wait := clusterstate.HAQuietTime(s.cluster, s.now); wait > 0 {
 		s.checkIn(wait)
 		return err
 	}
@@ -154,8 +154,8 @@ func (r *Reconciler) run(ctx context.Context, s *state) error {
 	}
 	if !s.paused {
 		for _, step := range []func(context.Context, *state) error{
-			r.reconcileNetworkPolicy, r.reconcileService, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.reconcileBackups,
-			r.startDrill, r.startInspection, r.tellArchiver, r.reconcileMetadata,
+			r.reconcileNetworkPolicy, r.reconcileService, r.reconcilePVC, r.reconcileArchiver, r.reconcileMissing, r.markSuspect,
+			r.reconcileBackups, r.startDrill, r.startInspection, r.tellArchiver, r.reconcileMetadata,
 		} {
 			err = errors.Join(err, step(ctx, s))
 		}
@@ -176,20 +176,6 @@ func (r *Reconciler) reportDuringFinalBackup(ctx context.Context, s *state) erro
 		return err
 	}
 	return r.report(ctx, s)
-}
-
-// haQuietTime returns how long to leave a cluster alone after an HA decision. A write to the cluster's status would
-// make the compare-and-swap of the next decision fail, which delays a failover.
-func haQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
-	const quiet = 2 * time.Second
-	decisions := c.Status.Decisions
-	if len(decisions) == 0 {
-		return 0
-	}
-	if age := now.Sub(decisions[len(decisions)-1].Time.Time); age >= 0 && age < quiet {
-		return quiet - age
-	}
-	return 0
 }
 
 // observe reads the user's Secrets, the archiver, the inspection and the drill.

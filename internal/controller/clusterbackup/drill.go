@@ -13,6 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/backuppod"
@@ -64,16 +65,31 @@ func (s *state) recordDrill(o taskpod.Observation) {
 	}
 }
 
-// dueDrill returns the scheduled time of the drill to start now, or the zero time. Missed drills are made up with one.
+// drillRequest returns the time in the annotation, or the zero time.
+func (s *state) drillRequest() time.Time {
+	requested, _ := time.Parse(time.RFC3339, s.cluster.Annotations[naming.AnnotationDrill])
+	return requested.Truncate(time.Second)
+}
+
+// dueDrill returns the requested or scheduled time of the drill to start now, or the zero time. Missed drills are made
+// up with one.
 func (s *state) dueDrill() time.Time {
-	if s.verifySchedule == nil {
+	// maxSkew keeps a request from the future from suppressing the scheduled drills until then.
+	const maxSkew = 5 * time.Minute
+	if s.verifySchedule != nil {
+		s.checkIn(s.verifySchedule.Next(s.now).Sub(s.now))
+	}
+	// A drill only reads the storage path, so it does not wait for a primary.
+	if _, blocked := s.blocked(); !s.enabled || s.drillRunning || blocked != "" || s.lastFull() == nil {
 		return time.Time{}
 	}
-	s.checkIn(s.verifySchedule.Next(s.now).Sub(s.now))
+	last := spec.TimeOf(s.status.LastVerifyScheduleTime)
+	if requested := s.drillRequest(); requested.After(last) && requested.Sub(s.now) < maxSkew {
+		return requested
+	}
 	// Before the first drill, the condition tells since when the schedule has been set.
-	since := cmp.Or(spec.TimeOf(s.status.LastVerifyScheduleTime), s.condition(mysqlv1.ConditionBackupVerified).LastTransitionTime.Time)
-	// A drill only reads the storage path, so it does not wait for a primary.
-	if _, blocked := s.blocked(); since.IsZero() || s.drillRunning || blocked != "" || s.lastFull() == nil {
+	since := cmp.Or(last, s.condition(mysqlv1.ConditionBackupVerified).LastTransitionTime.Time)
+	if s.verifySchedule == nil || since.IsZero() {
 		return time.Time{}
 	}
 	return s.verifySchedule.Latest(since, s.now)
@@ -101,6 +117,12 @@ func (r *Reconciler) startDrill(ctx context.Context, s *state) error {
 	s.status.LastVerifyScheduleTime = spec.Time(slot)
 	if s.recordDrill(observed); s.drillRunning {
 		s.events = append(s.events, events.DrillStarted(pod.Name))
+		if slot.Equal(s.drillRequest()) { // whoever waits for it must not take the previous result for its own
+			s.drillResult = &kube.Condition{
+				Type: mysqlv1.ConditionBackupVerified, Status: metav1.ConditionUnknown, Reason: mysqlv1.ReasonNoDrillYet,
+				Message: "the requested drill has not finished",
+			}
+		}
 	}
 	return nil
 }

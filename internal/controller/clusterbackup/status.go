@@ -137,7 +137,7 @@ func (s *state) nextConditions(stored []metav1.Condition) []metav1.Condition {
 
 func (s *state) configuration() *mysqlv1ac.MySQLClusterStatusApplyConfiguration {
 	status := mysqlv1ac.MySQLClusterStatus()
-	if s.status != (mysqlv1.ClusterBackupStatus{}) {
+	if !equality.Semantic.DeepEqual(s.status, mysqlv1.ClusterBackupStatus{}) {
 		status.Backup = &mysqlv1ac.ClusterBackupStatusApplyConfiguration{
 			LastSuccessfulTime:     s.status.LastSuccessfulTime,
 			LastVerifiedTime:       s.status.LastVerifiedTime,
@@ -145,6 +145,7 @@ func (s *state) configuration() *mysqlv1ac.MySQLClusterStatusApplyConfiguration 
 			LastVerifyScheduleTime: s.status.LastVerifyScheduleTime,
 			RecoverableFrom:        s.status.RecoverableFrom,
 			RecoverableTo:          s.status.RecoverableTo,
+			Suspect:                s.status.Suspect,
 		}
 	}
 	if count := s.status.TransactionsSinceFullBackup; count > 0 {

@@ -36,6 +36,20 @@ func HAOf(cluster *mysqlv1.MySQLCluster) mysqlv1.HAStatus {
 	return ptr.Deref(cluster.Status.HA, mysqlv1.HAStatus{})
 }
 
+// HAQuietTime returns how long to leave a cluster alone after an HA decision. A write to the cluster's status would
+// make the compare-and-swap of the next decision fail, which delays a failover.
+func HAQuietTime(c *mysqlv1.MySQLCluster, now time.Time) time.Duration {
+	const quiet = 2 * time.Second
+	decisions := c.Status.Decisions
+	if len(decisions) == 0 {
+		return 0
+	}
+	if age := now.Sub(decisions[len(decisions)-1].Time.Time); age >= 0 && age < quiet {
+		return quiet - age
+	}
+	return 0
+}
+
 // HA returns the stored HA state.
 func (s *State) HA() mysqlv1.HAStatus { return HAOf(s.Cluster) }
 
@@ -106,6 +120,12 @@ func (s *State) Serves(name string) bool {
 		}
 	}
 	return false
+}
+
+// Differs reports whether a replica has other data than the primary.
+func (s *State) Differs(name string) bool {
+	differs, _ := s.Cluster.Status.Differs(name, s.Observations[name].Snapshot.GetMarker().GetIncarnation())
+	return differs
 }
 
 // IsStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may

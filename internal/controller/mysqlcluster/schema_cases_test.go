@@ -50,6 +50,9 @@ func fieldEdits() map[string]fieldEdit {
 		"backup.method":                  {value: "Logical", test: backups + "TestEditedBackupSettingsApply", uses: "Method"},
 		"backup.retentionDays":           {value: "3", test: backups + "TestEditedBackupSettingsApply", uses: "RetentionDays"},
 		"backup.binlogArchive":           {value: "Disabled", test: backups + "TestEditedBackupSettingsApply", uses: "BinlogArchive"},
+		"replication.verifyInterval": {
+			value: "1h", test: "internal/controller/verification/controller_test.go:TestOrderFollowsTheSpecAndTheRequest", uses: "verifyInterval",
+		},
 		"readReplicas": {
 			value: "1", test: "test/e2e/readreplicas_test.go:TestCoreReadReplica", uses: "ReadReplicas",
 		},

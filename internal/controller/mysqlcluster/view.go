@@ -91,6 +91,7 @@ func viewInstance(s *scope, name string) planner.Instance {
 	if contact := s.lastContact(name); !contact.IsZero() {
 		out.Silence = max(0, s.now.Sub(contact))
 	}
+	out.Differs, out.Repair = s.cluster.Status.Differs(name, s.observations[name].Snapshot.GetMarker().GetIncarnation())
 	out.Deleting, out.Leaving = s.terminationState(name)
 	// An instance that still reports is not gone, even if its node is declared out of service.
 	out.Gone = s.nodes[s.nodeOf(name)].OutOfService && out.Silence > planner.FailureThreshold

@@ -55,6 +55,7 @@ func (s *scope) addMember(view *readreplica.View, name string) {
 	case name == s.HA().Primary || !observed.IsLive(s.Now):
 	case state == wire.State_STATE_EMPTY || state == wire.State_STATE_CLONING:
 		view.MemberBusy = true
+	case s.Differs(name):
 	case s.Serves(name) && s.holdsPurged(name): // after an import with GTID_PURGED, only the primary's clones can replicate
 		view.Members = append(view.Members, s.asDonor(name))
 	case s.joinsSoon(name):
@@ -195,6 +196,9 @@ func (s *scope) readReplicaReport(name string) *readreplica.Report {
 	}
 	out.Data, _ = version.OfData(marker.GetSeries(), marker.GetVersion()) // zero if it is unknown
 	out.Lag, out.LagCause = readReplicaLag(reported, s.primaryReport()), reported.GetCatchUp().GetCause()
+	if differs, repair := s.Cluster.Status.Differs(name, marker.GetIncarnation()); differs {
+		out.Differs, out.Repair = clusterstate.WhyDiffers, repair && s.MembersAreHealthy()
+	}
 	// What it has found out about an earlier primary says nothing about the current one.
 	if marker.GetEpoch() == ha.Epoch && marker.GetSource() == ha.Primary {
 		out.Errant, out.Broken = reported.GetErrant() != "", whyBroken(reported)

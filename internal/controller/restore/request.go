@@ -65,7 +65,7 @@ func jobPod(in resources.Input) (backuppod.Pod, error) {
 		return sitePod(in)
 	}
 	t := task.Task{Kind: task.KindRestore, Restore: &task.Restore{SnapshotID: r.From.SnapshotID, Standby: buildsStandby(cluster)}}
-	t.Timeline.ID = r.From.Timeline
+	t.Timeline.ID, t.Suspect = r.From.Timeline, spec.SuspectIDs(cluster)
 	var qualified bool
 	if t.Namespace, t.Source, qualified = strings.Cut(r.From.SourceCluster, "/"); !qualified {
 		t.Namespace, t.Source = cluster.Namespace, cmp.Or(r.From.SourceCluster, cluster.Name)

@@ -56,7 +56,7 @@ func (r *Reconciler) observe(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 	}
 	f.Backup = r.rebuildBackup(ctx, cluster)
 	request := site.Request{
-		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: ha.InSync, Unfinished: cluster.Status.Sites.Unfinished,
+		State: site.StateOf(cluster), Primary: ha.Primary, Epoch: ha.Epoch, Members: equalMembers(cluster), Unfinished: cluster.Status.Sites.Unfinished,
 		Delay: delay(cluster), StopBefore: site.StopBefore(cluster), Urgent: r.isUrgent(cluster.Status, m),
 	}
 	request.Diverged, request.Incarnations = cluster.Status.Sites.DivergedGTIDSet != "", incarnations(cluster, snapshot)
@@ -106,6 +106,9 @@ func obstacle(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snap
 	case !ha.Opened || ha.Step != "" || !snapshot(ha.Primary).GetServer().GetOpen():
 		return "the cluster has no open primary"
 	}
+	if differs, _ := c.Status.Differs(naming.StandbySite, ""); differs && c.Status.Sites.Role == mysqlv1.SitePrimary {
+		return "the standby has other data; see the condition ReplicasVerified"
+	}
 	for _, m := range ha.InSync {
 		if marker := snapshot(m.Name).GetMarker(); marker == nil {
 			return m.Name + " does not report"
@@ -114,4 +117,12 @@ func obstacle(c *mysqlv1.MySQLCluster, snapshot func(instance string) *wire.Snap
 		}
 	}
 	return ""
+}
+
+// equalMembers omits the replicas that differ from the primary, because the other site copies one of the members.
+func equalMembers(cluster *mysqlv1.MySQLCluster) []mysqlv1.MemberStatus {
+	return slices.DeleteFunc(slices.Clone(clusterstate.HAOf(cluster).InSync), func(m mysqlv1.MemberStatus) bool {
+		differs, _ := cluster.Status.Differs(m.Name, m.Incarnation)
+		return differs
+	})
 }

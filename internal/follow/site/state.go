@@ -49,6 +49,8 @@ type State struct {
 	Version string `json:"version"`
 	// Obstacle is why the site cannot take part in a switchover now.
 	Obstacle string `json:"obstacle"`
+	// Delayed is true if the site has spec.sites.delay.
+	Delayed bool `json:"delayed,omitempty"`
 	// Passwords maps accounts to short digests.
 	Passwords map[string]string `json:"passwords"`
 
@@ -73,7 +75,7 @@ type Measured struct {
 // Request is what the operator tells the agent.
 type Request struct {
 	State State `json:"state"`
-	// Primary and Epoch identify the instance to read. Members are the in-sync instances.
+	// Primary and Epoch identify the instance to read. Members are the in-sync instances that may be donors.
 	Primary string                 `json:"primary"`
 	Epoch   int64                  `json:"epoch"`
 	Members []mysqlv1.MemberStatus `json:"members"`

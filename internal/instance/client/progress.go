@@ -25,6 +25,7 @@ func encodeState(s *wire.Snapshot) []byte {
 		defer replace(&s.CatchUp, &wire.CatchUp{})()
 	}
 	defer replace(&s.LongWrite, nil)()
+	defer replace(&s.Verification, nil)() // its controller polls
 	if server := s.GetServer(); server != nil {
 		defer replace(&server.LagMilliseconds, 0)()
 		defer replace(&server.WaitSessions, 0)()

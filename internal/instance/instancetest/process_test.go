@@ -40,6 +40,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/scheduler"
 	"github.com/keelson-dev/mysql-operator/internal/instance/spill"
 	"github.com/keelson-dev/mysql-operator/internal/instance/supervisor"
+	"github.com/keelson-dev/mysql-operator/internal/instance/verification"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 )
 
@@ -48,7 +49,7 @@ const envSetup = "KEELSON_TEST_INSTANCE"
 
 // setup is the configuration of one manager process.
 type setup struct {
-	// Sampling runs the autopilot's components.
+	// Sampling runs the autopilot's components, and the comparison of rows.
 	Sampling bool
 
 	Namespace, Cluster, Instance string
@@ -115,7 +116,7 @@ func runManager(file string) error {
 	cfg.PeerAddress = func(peer string) string { return local(s.Managers[peer]) }
 	cfg.MemoryLimit, cfg.Timeouts = 512<<20, s.Timeouts
 	guarding := &component.SharedPool{} // the guards run only short statements
-	throttling := &component.SharedPool{}
+	throttling, reading, locking := &component.SharedPool{}, &component.SharedPool{}, &component.SharedPool{}
 	banning, suspect := oversize.New(cfg.Paths, guarding.DB)
 	cfg.Components = component.Set{
 		binloghold.New(cfg.Paths),
@@ -123,7 +124,7 @@ func runManager(file string) error {
 		collector.New(cfg.Paths),
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		longwrite.New(throttling.DB),
-		numbering.New(cfg.Paths),
+		locking.From(numbering.New(cfg.Paths)),
 		banning,
 		guarding.From(pressure.New(cfg.Paths, suspect)),
 		progress.New(s.Cluster),
@@ -134,7 +135,8 @@ func runManager(file string) error {
 	}
 	if s.Sampling {
 		sampling, inspecting := sampler.New(cfg.Paths)
-		cfg.Components = append(cfg.Components, sampling, inspecting)
+		cfg.Components = append(cfg.Components, sampling, reading.From(inspecting),
+			verification.New(cfg.Paths, verification.Pools{Reading: reading.DB, Locking: locking.DB, Guarding: guarding.DB}))
 	}
 	if s.PodUID != "" {
 		shared := &component.SharedPool{}

@@ -112,3 +112,23 @@ func TestPreparedXASurvivesRestores(t *testing.T) {
 		w.connect("db-0").expectRows("1,2,3,4,5,6")
 	}
 }
+
+// The server of such a restore has a binlog, like a replica, which the comparison of numbered rows stops.
+func TestRestoreWithPreparedXAReportsRenumberedRows(t *testing.T) {
+	w := newWorld(t, 1)
+	w.build(1)
+	k, app := w.volumeTasks(), w.connect("db-0")
+	awaitArchive := k.archive()
+	app.exec("CREATE TABLE t (id INT PRIMARY KEY)")
+	w.prepareXA(1, confusable[:4]...)
+	k.backupFrom("db-0", "physical", plan.Physical)
+	w.insertOutOfOrder(app)
+	app.exec(addNumbers)
+	w.await("db-0", "it has compared the table", func(s *wire.Snapshot) bool { return s.GetNumbered() != "" })
+	awaitArchive()
+	if got := k.run(k.drill(task.Restore{})); got.Error != "" {
+		t.Errorf("the comparison cannot be replayed: %s", got.Error)
+	} else if found := got.Restore.Finding.Message; !strings.Contains(found, "rows of `app`.`ledger` may differ") {
+		t.Errorf("the finding is %q", found)
+	}
+}

@@ -46,6 +46,8 @@ type Reports struct {
 	LongWrite *wire.LongWrite
 	// Saved names the files that a re-clone has saved, for wire.Snapshot.OnlyCopy.
 	Saved string
+	// Verification is wire.Snapshot.Verification.
+	Verification *wire.VerificationReport
 }
 
 // NewHub returns a hub with a first snapshot.
@@ -87,7 +89,7 @@ func (h *Hub) Reports() Reports {
 
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
-	s.Numbered, s.LongWrite = h.reports.Numbered, h.reports.LongWrite
+	s.Numbered, s.LongWrite, s.Verification = h.reports.Numbered, h.reports.LongWrite, h.reports.Verification
 	if s.GetServer() != nil {
 		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp || time.Now().Before(h.reports.ResizingUntil)
 	}

@@ -1185,7 +1185,9 @@ type Snapshot struct {
 	LongWrite *LongWrite `protobuf:"bytes,80,opt,name=long_write,json=longWrite,proto3" json:"long_write,omitempty"` // only on a primary; releases before 0.6.0 do not send it
 	// only_copy is a message that names the transactions that a re-clone discarded and that only this volume holds. It is
 	// empty if there are none. Releases before 0.6.0 do not send it.
-	OnlyCopy      string `protobuf:"bytes,85,opt,name=only_copy,json=onlyCopy,proto3" json:"only_copy,omitempty"`
+	OnlyCopy string `protobuf:"bytes,85,opt,name=only_copy,json=onlyCopy,proto3" json:"only_copy,omitempty"`
+	// verification is empty unless this is the open primary and has an order. Releases before 0.6.0 do not send it.
+	Verification  *VerificationReport `protobuf:"bytes,100,opt,name=verification,proto3" json:"verification,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1493,6 +1495,192 @@ func (x *Snapshot) GetOnlyCopy() string {
 	return ""
 }
 
+func (x *Snapshot) GetVerification() *VerificationReport {
+	if x != nil {
+		return x.Verification
+	}
+	return nil
+}
+
+// VerificationReport is the result of comparing the replicas with the primary. It has no values of rows.
+type VerificationReport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Order         string                 `protobuf:"bytes,1,opt,name=order,proto3" json:"order,omitempty"` // the id of the VerificationOrder in effect
+	Epoch         int64                  `protobuf:"varint,2,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	Replicas      []*ReplicaVerification `protobuf:"bytes,3,rep,name=replicas,proto3" json:"replicas,omitempty"`
+	Answered      string                 `protobuf:"bytes,4,opt,name=answered,proto3" json:"answered,omitempty"`      // the last request that has ended
+	Incomplete    string                 `protobuf:"bytes,5,opt,name=incomplete,proto3" json:"incomplete,omitempty"`  // why that request has not compared everything
+	Percent       *int32                 `protobuf:"varint,6,opt,name=percent,proto3,oneof" json:"percent,omitempty"` // the progress of the request, or else of the pass
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *VerificationReport) Reset() {
+	*x = VerificationReport{}
+	mi := &file_wire_proto_msgTypes[13]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *VerificationReport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*VerificationReport) ProtoMessage() {}
+
+func (x *VerificationReport) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[13]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use VerificationReport.ProtoReflect.Descriptor instead.
+func (*VerificationReport) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{13}
+}
+
+func (x *VerificationReport) GetOrder() string {
+	if x != nil {
+		return x.Order
+	}
+	return ""
+}
+
+func (x *VerificationReport) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *VerificationReport) GetReplicas() []*ReplicaVerification {
+	if x != nil {
+		return x.Replicas
+	}
+	return nil
+}
+
+func (x *VerificationReport) GetAnswered() string {
+	if x != nil {
+		return x.Answered
+	}
+	return ""
+}
+
+func (x *VerificationReport) GetIncomplete() string {
+	if x != nil {
+		return x.Incomplete
+	}
+	return ""
+}
+
+func (x *VerificationReport) GetPercent() int32 {
+	if x != nil && x.Percent != nil {
+		return *x.Percent
+	}
+	return 0
+}
+
+// ReplicaVerification is the result for one replica. Times are Unix seconds, or 0.
+type ReplicaVerification struct {
+	state       protoimpl.MessageState `protogen:"open.v1"`
+	Instance    *Member                `protobuf:"bytes,1,opt,name=instance,proto3" json:"instance,omitempty"`
+	PassedAt    int64                  `protobuf:"varint,2,opt,name=passed_at,json=passedAt,proto3" json:"passed_at,omitempty"` // the start of its last complete pass
+	CleanAt     int64                  `protobuf:"varint,3,opt,name=clean_at,json=cleanAt,proto3" json:"clean_at,omitempty"`    // the start of the last complete pass that left no difference, also of earlier data
+	Differences []string               `protobuf:"bytes,4,rep,name=differences,proto3" json:"differences,omitempty"`
+	// obstacle says why the differences may be repaired only if the user accepts that.
+	Obstacle      string `protobuf:"bytes,5,opt,name=obstacle,proto3" json:"obstacle,omitempty"`
+	Unsettled     string `protobuf:"bytes,6,opt,name=unsettled,proto3" json:"unsettled,omitempty"` // an object that could not be compared, and why
+	Waiting       string `protobuf:"bytes,7,opt,name=waiting,proto3" json:"waiting,omitempty"`     // why the replica is not being compared now
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ReplicaVerification) Reset() {
+	*x = ReplicaVerification{}
+	mi := &file_wire_proto_msgTypes[14]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ReplicaVerification) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ReplicaVerification) ProtoMessage() {}
+
+func (x *ReplicaVerification) ProtoReflect() protoreflect.Message {
+	mi := &file_wire_proto_msgTypes[14]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ReplicaVerification.ProtoReflect.Descriptor instead.
+func (*ReplicaVerification) Descriptor() ([]byte, []int) {
+	return file_wire_proto_rawDescGZIP(), []int{14}
+}
+
+func (x *ReplicaVerification) GetInstance() *Member {
+	if x != nil {
+		return x.Instance
+	}
+	return nil
+}
+
+func (x *ReplicaVerification) GetPassedAt() int64 {
+	if x != nil {
+		return x.PassedAt
+	}
+	return 0
+}
+
+func (x *ReplicaVerification) GetCleanAt() int64 {
+	if x != nil {
+		return x.CleanAt
+	}
+	return 0
+}
+
+func (x *ReplicaVerification) GetDifferences() []string {
+	if x != nil {
+		return x.Differences
+	}
+	return nil
+}
+
+func (x *ReplicaVerification) GetObstacle() string {
+	if x != nil {
+		return x.Obstacle
+	}
+	return ""
+}
+
+func (x *ReplicaVerification) GetUnsettled() string {
+	if x != nil {
+		return x.Unsettled
+	}
+	return ""
+}
+
+func (x *ReplicaVerification) GetWaiting() string {
+	if x != nil {
+		return x.Waiting
+	}
+	return ""
+}
+
 // CatchUp estimates how long the instance needs to apply what it has received.
 type CatchUp struct {
 	state               protoimpl.MessageState `protogen:"open.v1"`
@@ -1515,7 +1703,7 @@ type CatchUp struct {
 
 func (x *CatchUp) Reset() {
 	*x = CatchUp{}
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[15]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1527,7 +1715,7 @@ func (x *CatchUp) String() string {
 func (*CatchUp) ProtoMessage() {}
 
 func (x *CatchUp) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[13]
+	mi := &file_wire_proto_msgTypes[15]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1540,7 +1728,7 @@ func (x *CatchUp) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CatchUp.ProtoReflect.Descriptor instead.
 func (*CatchUp) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{13}
+	return file_wire_proto_rawDescGZIP(), []int{15}
 }
 
 func (x *CatchUp) GetMilliseconds() int64 {
@@ -1604,7 +1792,7 @@ type LongWrite struct {
 
 func (x *LongWrite) Reset() {
 	*x = LongWrite{}
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[16]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1616,7 +1804,7 @@ func (x *LongWrite) String() string {
 func (*LongWrite) ProtoMessage() {}
 
 func (x *LongWrite) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[14]
+	mi := &file_wire_proto_msgTypes[16]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1629,7 +1817,7 @@ func (x *LongWrite) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LongWrite.ProtoReflect.Descriptor instead.
 func (*LongWrite) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{14}
+	return file_wire_proto_rawDescGZIP(), []int{16}
 }
 
 func (x *LongWrite) GetRunningMilliseconds() int64 {
@@ -1665,7 +1853,7 @@ type ServerCertificate struct {
 
 func (x *ServerCertificate) Reset() {
 	*x = ServerCertificate{}
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[17]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1677,7 +1865,7 @@ func (x *ServerCertificate) String() string {
 func (*ServerCertificate) ProtoMessage() {}
 
 func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[15]
+	mi := &file_wire_proto_msgTypes[17]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1690,7 +1878,7 @@ func (x *ServerCertificate) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ServerCertificate.ProtoReflect.Descriptor instead.
 func (*ServerCertificate) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{15}
+	return file_wire_proto_rawDescGZIP(), []int{17}
 }
 
 func (x *ServerCertificate) GetRevision() string {
@@ -1725,7 +1913,7 @@ type Drift struct {
 
 func (x *Drift) Reset() {
 	*x = Drift{}
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[18]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1737,7 +1925,7 @@ func (x *Drift) String() string {
 func (*Drift) ProtoMessage() {}
 
 func (x *Drift) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[16]
+	mi := &file_wire_proto_msgTypes[18]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1750,7 +1938,7 @@ func (x *Drift) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Drift.ProtoReflect.Descriptor instead.
 func (*Drift) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{16}
+	return file_wire_proto_rawDescGZIP(), []int{18}
 }
 
 func (x *Drift) GetRevertedAtMilliseconds() int64 {
@@ -1779,7 +1967,7 @@ type Volume struct {
 
 func (x *Volume) Reset() {
 	*x = Volume{}
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[19]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1791,7 +1979,7 @@ func (x *Volume) String() string {
 func (*Volume) ProtoMessage() {}
 
 func (x *Volume) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[17]
+	mi := &file_wire_proto_msgTypes[19]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1804,7 +1992,7 @@ func (x *Volume) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Volume.ProtoReflect.Descriptor instead.
 func (*Volume) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{17}
+	return file_wire_proto_rawDescGZIP(), []int{19}
 }
 
 func (x *Volume) GetSizeBytes() int64 {
@@ -1841,7 +2029,7 @@ type Hang struct {
 
 func (x *Hang) Reset() {
 	*x = Hang{}
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[20]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1853,7 +2041,7 @@ func (x *Hang) String() string {
 func (*Hang) ProtoMessage() {}
 
 func (x *Hang) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[18]
+	mi := &file_wire_proto_msgTypes[20]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1866,7 +2054,7 @@ func (x *Hang) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hang.ProtoReflect.Descriptor instead.
 func (*Hang) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{18}
+	return file_wire_proto_rawDescGZIP(), []int{20}
 }
 
 func (x *Hang) GetKind() HangKind {
@@ -1934,7 +2122,7 @@ type Marker struct {
 
 func (x *Marker) Reset() {
 	*x = Marker{}
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[21]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1946,7 +2134,7 @@ func (x *Marker) String() string {
 func (*Marker) ProtoMessage() {}
 
 func (x *Marker) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[19]
+	mi := &file_wire_proto_msgTypes[21]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1959,7 +2147,7 @@ func (x *Marker) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Marker.ProtoReflect.Descriptor instead.
 func (*Marker) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{19}
+	return file_wire_proto_rawDescGZIP(), []int{21}
 }
 
 func (x *Marker) GetClusterUid() string {
@@ -2128,7 +2316,7 @@ type GTIDs struct {
 
 func (x *GTIDs) Reset() {
 	*x = GTIDs{}
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[22]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2140,7 +2328,7 @@ func (x *GTIDs) String() string {
 func (*GTIDs) ProtoMessage() {}
 
 func (x *GTIDs) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[20]
+	mi := &file_wire_proto_msgTypes[22]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2153,7 +2341,7 @@ func (x *GTIDs) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use GTIDs.ProtoReflect.Descriptor instead.
 func (*GTIDs) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{20}
+	return file_wire_proto_rawDescGZIP(), []int{22}
 }
 
 func (x *GTIDs) GetExecuted() string {
@@ -2234,7 +2422,7 @@ type Server struct {
 
 func (x *Server) Reset() {
 	*x = Server{}
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[23]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2246,7 +2434,7 @@ func (x *Server) String() string {
 func (*Server) ProtoMessage() {}
 
 func (x *Server) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[21]
+	mi := &file_wire_proto_msgTypes[23]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2259,7 +2447,7 @@ func (x *Server) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Server.ProtoReflect.Descriptor instead.
 func (*Server) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{21}
+	return file_wire_proto_rawDescGZIP(), []int{23}
 }
 
 func (x *Server) GetStartId() string {
@@ -2491,7 +2679,7 @@ type Feed struct {
 
 func (x *Feed) Reset() {
 	*x = Feed{}
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[24]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2503,7 +2691,7 @@ func (x *Feed) String() string {
 func (*Feed) ProtoMessage() {}
 
 func (x *Feed) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[22]
+	mi := &file_wire_proto_msgTypes[24]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2516,7 +2704,7 @@ func (x *Feed) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Feed.ProtoReflect.Descriptor instead.
 func (*Feed) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{22}
+	return file_wire_proto_rawDescGZIP(), []int{24}
 }
 
 func (x *Feed) GetReceiver() ReceiverState {
@@ -2552,7 +2740,7 @@ type Hearsay struct {
 
 func (x *Hearsay) Reset() {
 	*x = Hearsay{}
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[25]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2564,7 +2752,7 @@ func (x *Hearsay) String() string {
 func (*Hearsay) ProtoMessage() {}
 
 func (x *Hearsay) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[23]
+	mi := &file_wire_proto_msgTypes[25]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2577,7 +2765,7 @@ func (x *Hearsay) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Hearsay.ProtoReflect.Descriptor instead.
 func (*Hearsay) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{23}
+	return file_wire_proto_rawDescGZIP(), []int{25}
 }
 
 func (x *Hearsay) GetLacking() []string {
@@ -2606,7 +2794,7 @@ type CloneProgress struct {
 
 func (x *CloneProgress) Reset() {
 	*x = CloneProgress{}
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[26]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2618,7 +2806,7 @@ func (x *CloneProgress) String() string {
 func (*CloneProgress) ProtoMessage() {}
 
 func (x *CloneProgress) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[24]
+	mi := &file_wire_proto_msgTypes[26]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2631,7 +2819,7 @@ func (x *CloneProgress) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CloneProgress.ProtoReflect.Descriptor instead.
 func (*CloneProgress) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{24}
+	return file_wire_proto_rawDescGZIP(), []int{26}
 }
 
 func (x *CloneProgress) GetDonor() string {
@@ -2673,7 +2861,7 @@ type AskRequest struct {
 
 func (x *AskRequest) Reset() {
 	*x = AskRequest{}
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[27]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2685,7 +2873,7 @@ func (x *AskRequest) String() string {
 func (*AskRequest) ProtoMessage() {}
 
 func (x *AskRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[25]
+	mi := &file_wire_proto_msgTypes[27]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2698,7 +2886,7 @@ func (x *AskRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskRequest.ProtoReflect.Descriptor instead.
 func (*AskRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{25}
+	return file_wire_proto_rawDescGZIP(), []int{27}
 }
 
 func (x *AskRequest) GetInstance() string {
@@ -2740,7 +2928,7 @@ type AskReply struct {
 
 func (x *AskReply) Reset() {
 	*x = AskReply{}
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[28]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2752,7 +2940,7 @@ func (x *AskReply) String() string {
 func (*AskReply) ProtoMessage() {}
 
 func (x *AskReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[26]
+	mi := &file_wire_proto_msgTypes[28]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2765,7 +2953,7 @@ func (x *AskReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AskReply.ProtoReflect.Descriptor instead.
 func (*AskReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{26}
+	return file_wire_proto_rawDescGZIP(), []int{28}
 }
 
 func (x *AskReply) GetInstance() string {
@@ -2858,7 +3046,7 @@ type LendCloneRequest struct {
 
 func (x *LendCloneRequest) Reset() {
 	*x = LendCloneRequest{}
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[29]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2870,7 +3058,7 @@ func (x *LendCloneRequest) String() string {
 func (*LendCloneRequest) ProtoMessage() {}
 
 func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[27]
+	mi := &file_wire_proto_msgTypes[29]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2883,7 +3071,7 @@ func (x *LendCloneRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneRequest.ProtoReflect.Descriptor instead.
 func (*LendCloneRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{27}
+	return file_wire_proto_rawDescGZIP(), []int{29}
 }
 
 func (x *LendCloneRequest) GetRecipient() string {
@@ -2918,7 +3106,7 @@ type LendCloneReply struct {
 
 func (x *LendCloneReply) Reset() {
 	*x = LendCloneReply{}
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[30]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2930,7 +3118,7 @@ func (x *LendCloneReply) String() string {
 func (*LendCloneReply) ProtoMessage() {}
 
 func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[28]
+	mi := &file_wire_proto_msgTypes[30]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2943,7 +3131,7 @@ func (x *LendCloneReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use LendCloneReply.ProtoReflect.Descriptor instead.
 func (*LendCloneReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{28}
+	return file_wire_proto_rawDescGZIP(), []int{30}
 }
 
 func (x *LendCloneReply) GetReady() bool {
@@ -2970,7 +3158,7 @@ type CommitEmptyRequest struct {
 
 func (x *CommitEmptyRequest) Reset() {
 	*x = CommitEmptyRequest{}
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[31]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -2982,7 +3170,7 @@ func (x *CommitEmptyRequest) String() string {
 func (*CommitEmptyRequest) ProtoMessage() {}
 
 func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[29]
+	mi := &file_wire_proto_msgTypes[31]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -2995,7 +3183,7 @@ func (x *CommitEmptyRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyRequest.ProtoReflect.Descriptor instead.
 func (*CommitEmptyRequest) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{29}
+	return file_wire_proto_rawDescGZIP(), []int{31}
 }
 
 func (x *CommitEmptyRequest) GetClusterUid() string {
@@ -3020,7 +3208,7 @@ type CommitEmptyReply struct {
 
 func (x *CommitEmptyReply) Reset() {
 	*x = CommitEmptyReply{}
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[32]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -3032,7 +3220,7 @@ func (x *CommitEmptyReply) String() string {
 func (*CommitEmptyReply) ProtoMessage() {}
 
 func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
-	mi := &file_wire_proto_msgTypes[30]
+	mi := &file_wire_proto_msgTypes[32]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -3045,7 +3233,7 @@ func (x *CommitEmptyReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use CommitEmptyReply.ProtoReflect.Descriptor instead.
 func (*CommitEmptyReply) Descriptor() ([]byte, []int) {
-	return file_wire_proto_rawDescGZIP(), []int{30}
+	return file_wire_proto_rawDescGZIP(), []int{32}
 }
 
 var File_wire_proto protoreflect.FileDescriptor
@@ -3126,7 +3314,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xac\f\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xf5\f\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -3170,9 +3358,29 @@ const file_wire_proto_rawDesc = "" +
 	"\bnumbered\x18F \x01(\tR\bnumbered\x129\n" +
 	"\n" +
 	"long_write\x18P \x01(\v2\x1a.keelson.wire.v1.LongWriteR\tlongWrite\x12\x1b\n" +
-	"\tonly_copy\x18U \x01(\tR\bonlyCopyB\t\n" +
+	"\tonly_copy\x18U \x01(\tR\bonlyCopy\x12G\n" +
+	"\fverification\x18d \x01(\v2#.keelson.wire.v1.VerificationReportR\fverificationB\t\n" +
 	"\a_errantB\x1c\n" +
-	"\x1a_max_catch_up_milliseconds\"\x80\x02\n" +
+	"\x1a_max_catch_up_milliseconds\"\xe9\x01\n" +
+	"\x12VerificationReport\x12\x14\n" +
+	"\x05order\x18\x01 \x01(\tR\x05order\x12\x14\n" +
+	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\x12@\n" +
+	"\breplicas\x18\x03 \x03(\v2$.keelson.wire.v1.ReplicaVerificationR\breplicas\x12\x1a\n" +
+	"\banswered\x18\x04 \x01(\tR\banswered\x12\x1e\n" +
+	"\n" +
+	"incomplete\x18\x05 \x01(\tR\n" +
+	"incomplete\x12\x1d\n" +
+	"\apercent\x18\x06 \x01(\x05H\x00R\apercent\x88\x01\x01B\n" +
+	"\n" +
+	"\b_percent\"\xf8\x01\n" +
+	"\x13ReplicaVerification\x123\n" +
+	"\binstance\x18\x01 \x01(\v2\x17.keelson.wire.v1.MemberR\binstance\x12\x1b\n" +
+	"\tpassed_at\x18\x02 \x01(\x03R\bpassedAt\x12\x19\n" +
+	"\bclean_at\x18\x03 \x01(\x03R\acleanAt\x12 \n" +
+	"\vdifferences\x18\x04 \x03(\tR\vdifferences\x12\x1a\n" +
+	"\bobstacle\x18\x05 \x01(\tR\bobstacle\x12\x1c\n" +
+	"\tunsettled\x18\x06 \x01(\tR\tunsettled\x12\x18\n" +
+	"\awaiting\x18\a \x01(\tR\awaiting\"\x80\x02\n" +
 	"\aCatchUp\x12\"\n" +
 	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x12\n" +
 	"\x04rate\x18\x02 \x01(\x01R\x04rate\x121\n" +
@@ -3371,49 +3579,51 @@ func file_wire_proto_rawDescGZIP() []byte {
 }
 
 var file_wire_proto_enumTypes = make([]protoimpl.EnumInfo, 4)
-var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 33)
+var file_wire_proto_msgTypes = make([]protoimpl.MessageInfo, 35)
 var file_wire_proto_goTypes = []any{
-	(Role)(0),                  // 0: keelson.wire.v1.Role
-	(State)(0),                 // 1: keelson.wire.v1.State
-	(HangKind)(0),              // 2: keelson.wire.v1.HangKind
-	(ReceiverState)(0),         // 3: keelson.wire.v1.ReceiverState
-	(*WatchRequest)(nil),       // 4: keelson.wire.v1.WatchRequest
-	(*Failover)(nil),           // 5: keelson.wire.v1.Failover
-	(*PingRequest)(nil),        // 6: keelson.wire.v1.PingRequest
-	(*PingReply)(nil),          // 7: keelson.wire.v1.PingReply
-	(*Order)(nil),              // 8: keelson.wire.v1.Order
-	(*OrderReply)(nil),         // 9: keelson.wire.v1.OrderReply
-	(*Member)(nil),             // 10: keelson.wire.v1.Member
-	(*InitializeOrder)(nil),    // 11: keelson.wire.v1.InitializeOrder
-	(*RestoreSource)(nil),      // 12: keelson.wire.v1.RestoreSource
-	(*CloneOrder)(nil),         // 13: keelson.wire.v1.CloneOrder
-	(*RoleOrder)(nil),          // 14: keelson.wire.v1.RoleOrder
-	(*RewindOrder)(nil),        // 15: keelson.wire.v1.RewindOrder
-	(*Snapshot)(nil),           // 16: keelson.wire.v1.Snapshot
-	(*CatchUp)(nil),            // 17: keelson.wire.v1.CatchUp
-	(*LongWrite)(nil),          // 18: keelson.wire.v1.LongWrite
-	(*ServerCertificate)(nil),  // 19: keelson.wire.v1.ServerCertificate
-	(*Drift)(nil),              // 20: keelson.wire.v1.Drift
-	(*Volume)(nil),             // 21: keelson.wire.v1.Volume
-	(*Hang)(nil),               // 22: keelson.wire.v1.Hang
-	(*Marker)(nil),             // 23: keelson.wire.v1.Marker
-	(*GTIDs)(nil),              // 24: keelson.wire.v1.GTIDs
-	(*Server)(nil),             // 25: keelson.wire.v1.Server
-	(*Feed)(nil),               // 26: keelson.wire.v1.Feed
-	(*Hearsay)(nil),            // 27: keelson.wire.v1.Hearsay
-	(*CloneProgress)(nil),      // 28: keelson.wire.v1.CloneProgress
-	(*AskRequest)(nil),         // 29: keelson.wire.v1.AskRequest
-	(*AskReply)(nil),           // 30: keelson.wire.v1.AskReply
-	(*LendCloneRequest)(nil),   // 31: keelson.wire.v1.LendCloneRequest
-	(*LendCloneReply)(nil),     // 32: keelson.wire.v1.LendCloneReply
-	(*CommitEmptyRequest)(nil), // 33: keelson.wire.v1.CommitEmptyRequest
-	(*CommitEmptyReply)(nil),   // 34: keelson.wire.v1.CommitEmptyReply
-	nil,                        // 35: keelson.wire.v1.Order.AddressesEntry
-	nil,                        // 36: keelson.wire.v1.LendCloneReply.SettingsEntry
+	(Role)(0),                   // 0: keelson.wire.v1.Role
+	(State)(0),                  // 1: keelson.wire.v1.State
+	(HangKind)(0),               // 2: keelson.wire.v1.HangKind
+	(ReceiverState)(0),          // 3: keelson.wire.v1.ReceiverState
+	(*WatchRequest)(nil),        // 4: keelson.wire.v1.WatchRequest
+	(*Failover)(nil),            // 5: keelson.wire.v1.Failover
+	(*PingRequest)(nil),         // 6: keelson.wire.v1.PingRequest
+	(*PingReply)(nil),           // 7: keelson.wire.v1.PingReply
+	(*Order)(nil),               // 8: keelson.wire.v1.Order
+	(*OrderReply)(nil),          // 9: keelson.wire.v1.OrderReply
+	(*Member)(nil),              // 10: keelson.wire.v1.Member
+	(*InitializeOrder)(nil),     // 11: keelson.wire.v1.InitializeOrder
+	(*RestoreSource)(nil),       // 12: keelson.wire.v1.RestoreSource
+	(*CloneOrder)(nil),          // 13: keelson.wire.v1.CloneOrder
+	(*RoleOrder)(nil),           // 14: keelson.wire.v1.RoleOrder
+	(*RewindOrder)(nil),         // 15: keelson.wire.v1.RewindOrder
+	(*Snapshot)(nil),            // 16: keelson.wire.v1.Snapshot
+	(*VerificationReport)(nil),  // 17: keelson.wire.v1.VerificationReport
+	(*ReplicaVerification)(nil), // 18: keelson.wire.v1.ReplicaVerification
+	(*CatchUp)(nil),             // 19: keelson.wire.v1.CatchUp
+	(*LongWrite)(nil),           // 20: keelson.wire.v1.LongWrite
+	(*ServerCertificate)(nil),   // 21: keelson.wire.v1.ServerCertificate
+	(*Drift)(nil),               // 22: keelson.wire.v1.Drift
+	(*Volume)(nil),              // 23: keelson.wire.v1.Volume
+	(*Hang)(nil),                // 24: keelson.wire.v1.Hang
+	(*Marker)(nil),              // 25: keelson.wire.v1.Marker
+	(*GTIDs)(nil),               // 26: keelson.wire.v1.GTIDs
+	(*Server)(nil),              // 27: keelson.wire.v1.Server
+	(*Feed)(nil),                // 28: keelson.wire.v1.Feed
+	(*Hearsay)(nil),             // 29: keelson.wire.v1.Hearsay
+	(*CloneProgress)(nil),       // 30: keelson.wire.v1.CloneProgress
+	(*AskRequest)(nil),          // 31: keelson.wire.v1.AskRequest
+	(*AskReply)(nil),            // 32: keelson.wire.v1.AskReply
+	(*LendCloneRequest)(nil),    // 33: keelson.wire.v1.LendCloneRequest
+	(*LendCloneReply)(nil),      // 34: keelson.wire.v1.LendCloneReply
+	(*CommitEmptyRequest)(nil),  // 35: keelson.wire.v1.CommitEmptyRequest
+	(*CommitEmptyReply)(nil),    // 36: keelson.wire.v1.CommitEmptyReply
+	nil,                         // 37: keelson.wire.v1.Order.AddressesEntry
+	nil,                         // 38: keelson.wire.v1.LendCloneReply.SettingsEntry
 }
 var file_wire_proto_depIdxs = []int32{
 	5,  // 0: keelson.wire.v1.WatchRequest.failover:type_name -> keelson.wire.v1.Failover
-	35, // 1: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
+	37, // 1: keelson.wire.v1.Order.addresses:type_name -> keelson.wire.v1.Order.AddressesEntry
 	16, // 2: keelson.wire.v1.OrderReply.snapshot:type_name -> keelson.wire.v1.Snapshot
 	8,  // 3: keelson.wire.v1.InitializeOrder.order:type_name -> keelson.wire.v1.Order
 	12, // 4: keelson.wire.v1.InitializeOrder.restore:type_name -> keelson.wire.v1.RestoreSource
@@ -3425,51 +3635,54 @@ var file_wire_proto_depIdxs = []int32{
 	10, // 10: keelson.wire.v1.RoleOrder.replaces:type_name -> keelson.wire.v1.Member
 	8,  // 11: keelson.wire.v1.RewindOrder.order:type_name -> keelson.wire.v1.Order
 	1,  // 12: keelson.wire.v1.Snapshot.state:type_name -> keelson.wire.v1.State
-	23, // 13: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
-	24, // 14: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
-	25, // 15: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
-	28, // 16: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
-	22, // 17: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
-	21, // 18: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
-	20, // 19: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
-	19, // 20: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
-	17, // 21: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
-	18, // 22: keelson.wire.v1.Snapshot.long_write:type_name -> keelson.wire.v1.LongWrite
-	2,  // 23: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
-	0,  // 24: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
-	10, // 25: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
-	10, // 26: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
-	27, // 27: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
-	3,  // 28: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
-	26, // 29: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
-	3,  // 30: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
-	23, // 31: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
-	24, // 32: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
-	17, // 33: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
-	36, // 34: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
-	4,  // 35: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
-	6,  // 36: keelson.wire.v1.Instance.Ping:input_type -> keelson.wire.v1.PingRequest
-	11, // 37: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
-	13, // 38: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
-	14, // 39: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
-	15, // 40: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
-	29, // 41: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
-	31, // 42: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
-	33, // 43: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
-	16, // 44: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
-	7,  // 45: keelson.wire.v1.Instance.Ping:output_type -> keelson.wire.v1.PingReply
-	9,  // 46: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
-	9,  // 47: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
-	9,  // 48: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
-	9,  // 49: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
-	30, // 50: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
-	32, // 51: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
-	34, // 52: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
-	44, // [44:53] is the sub-list for method output_type
-	35, // [35:44] is the sub-list for method input_type
-	35, // [35:35] is the sub-list for extension type_name
-	35, // [35:35] is the sub-list for extension extendee
-	0,  // [0:35] is the sub-list for field type_name
+	25, // 13: keelson.wire.v1.Snapshot.marker:type_name -> keelson.wire.v1.Marker
+	26, // 14: keelson.wire.v1.Snapshot.gtid:type_name -> keelson.wire.v1.GTIDs
+	27, // 15: keelson.wire.v1.Snapshot.server:type_name -> keelson.wire.v1.Server
+	30, // 16: keelson.wire.v1.Snapshot.clone:type_name -> keelson.wire.v1.CloneProgress
+	24, // 17: keelson.wire.v1.Snapshot.hang:type_name -> keelson.wire.v1.Hang
+	23, // 18: keelson.wire.v1.Snapshot.volume:type_name -> keelson.wire.v1.Volume
+	22, // 19: keelson.wire.v1.Snapshot.drift:type_name -> keelson.wire.v1.Drift
+	21, // 20: keelson.wire.v1.Snapshot.server_certificate:type_name -> keelson.wire.v1.ServerCertificate
+	19, // 21: keelson.wire.v1.Snapshot.catch_up:type_name -> keelson.wire.v1.CatchUp
+	20, // 22: keelson.wire.v1.Snapshot.long_write:type_name -> keelson.wire.v1.LongWrite
+	17, // 23: keelson.wire.v1.Snapshot.verification:type_name -> keelson.wire.v1.VerificationReport
+	18, // 24: keelson.wire.v1.VerificationReport.replicas:type_name -> keelson.wire.v1.ReplicaVerification
+	10, // 25: keelson.wire.v1.ReplicaVerification.instance:type_name -> keelson.wire.v1.Member
+	2,  // 26: keelson.wire.v1.Hang.kind:type_name -> keelson.wire.v1.HangKind
+	0,  // 27: keelson.wire.v1.Marker.role:type_name -> keelson.wire.v1.Role
+	10, // 28: keelson.wire.v1.Marker.in_sync:type_name -> keelson.wire.v1.Member
+	10, // 29: keelson.wire.v1.Marker.members:type_name -> keelson.wire.v1.Member
+	29, // 30: keelson.wire.v1.Server.hearsay:type_name -> keelson.wire.v1.Hearsay
+	3,  // 31: keelson.wire.v1.Server.receiver:type_name -> keelson.wire.v1.ReceiverState
+	28, // 32: keelson.wire.v1.Server.feed:type_name -> keelson.wire.v1.Feed
+	3,  // 33: keelson.wire.v1.Feed.receiver:type_name -> keelson.wire.v1.ReceiverState
+	25, // 34: keelson.wire.v1.AskReply.marker:type_name -> keelson.wire.v1.Marker
+	26, // 35: keelson.wire.v1.AskReply.gtid:type_name -> keelson.wire.v1.GTIDs
+	19, // 36: keelson.wire.v1.AskReply.catch_up:type_name -> keelson.wire.v1.CatchUp
+	38, // 37: keelson.wire.v1.LendCloneReply.settings:type_name -> keelson.wire.v1.LendCloneReply.SettingsEntry
+	4,  // 38: keelson.wire.v1.Instance.Watch:input_type -> keelson.wire.v1.WatchRequest
+	6,  // 39: keelson.wire.v1.Instance.Ping:input_type -> keelson.wire.v1.PingRequest
+	11, // 40: keelson.wire.v1.Instance.Initialize:input_type -> keelson.wire.v1.InitializeOrder
+	13, // 41: keelson.wire.v1.Instance.Clone:input_type -> keelson.wire.v1.CloneOrder
+	14, // 42: keelson.wire.v1.Instance.SetRole:input_type -> keelson.wire.v1.RoleOrder
+	15, // 43: keelson.wire.v1.Instance.Rewind:input_type -> keelson.wire.v1.RewindOrder
+	31, // 44: keelson.wire.v1.Instance.Ask:input_type -> keelson.wire.v1.AskRequest
+	33, // 45: keelson.wire.v1.Instance.LendClone:input_type -> keelson.wire.v1.LendCloneRequest
+	35, // 46: keelson.wire.v1.Instance.CommitEmpty:input_type -> keelson.wire.v1.CommitEmptyRequest
+	16, // 47: keelson.wire.v1.Instance.Watch:output_type -> keelson.wire.v1.Snapshot
+	7,  // 48: keelson.wire.v1.Instance.Ping:output_type -> keelson.wire.v1.PingReply
+	9,  // 49: keelson.wire.v1.Instance.Initialize:output_type -> keelson.wire.v1.OrderReply
+	9,  // 50: keelson.wire.v1.Instance.Clone:output_type -> keelson.wire.v1.OrderReply
+	9,  // 51: keelson.wire.v1.Instance.SetRole:output_type -> keelson.wire.v1.OrderReply
+	9,  // 52: keelson.wire.v1.Instance.Rewind:output_type -> keelson.wire.v1.OrderReply
+	32, // 53: keelson.wire.v1.Instance.Ask:output_type -> keelson.wire.v1.AskReply
+	34, // 54: keelson.wire.v1.Instance.LendClone:output_type -> keelson.wire.v1.LendCloneReply
+	36, // 55: keelson.wire.v1.Instance.CommitEmpty:output_type -> keelson.wire.v1.CommitEmptyReply
+	47, // [47:56] is the sub-list for method output_type
+	38, // [38:47] is the sub-list for method input_type
+	38, // [38:38] is the sub-list for extension type_name
+	38, // [38:38] is the sub-list for extension extendee
+	0,  // [0:38] is the sub-list for field type_name
 }
 
 func init() { file_wire_proto_init() }
@@ -3478,13 +3691,14 @@ func file_wire_proto_init() {
 		return
 	}
 	file_wire_proto_msgTypes[12].OneofWrappers = []any{}
+	file_wire_proto_msgTypes[13].OneofWrappers = []any{}
 	type x struct{}
 	out := protoimpl.TypeBuilder{
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_wire_proto_rawDesc), len(file_wire_proto_rawDesc)),
 			NumEnums:      4,
-			NumMessages:   33,
+			NumMessages:   35,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

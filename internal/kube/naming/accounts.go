@@ -4,6 +4,7 @@ package naming
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -33,6 +34,12 @@ const (
 	// AccountShellReader can only read.
 	AccountShellReader = "keelson-reader"
 )
+
+// IsOwnAccount reports whether a user name is the operator's. Instances change such accounts without a binlog.
+func IsOwnAccount(user string) bool {
+	return strings.HasPrefix(user, AccountPrefix) ||
+		slices.Contains([]string{AccountManager, AccountShell, AccountShellReader, AccountImporter, AccountLoader}, user)
+}
 
 // AccountReplication returns the replication account of the member with that ordinal. Its password belongs to one
 // incarnation, so an old incarnation of the same ordinal cannot log in and acknowledge (HA rule F4).

@@ -13,6 +13,9 @@ const (
 	LabelRole = Group + "/role"
 	// LabelTraffic is TrafficRO on replicas within the lag limit; the Service -ro selects it.
 	LabelTraffic = Group + "/traffic"
+	// LabelRows is RowsTrusted on instances that are not known to differ from the primary. The Service -r selects it
+	// while one does.
+	LabelRows = Group + "/rows"
 
 	// LabelControlPlane is ControlPlane on the operator's own pods (config/manager).
 	LabelControlPlane = "control-plane"
@@ -28,6 +31,7 @@ const (
 	RolePrimary = "primary"
 	RoleReplica = "replica"
 	TrafficRO   = "ro"
+	RowsTrusted = "trusted"
 
 	ControlPlane = "controller-manager"
 
@@ -53,6 +57,10 @@ const (
 	AnnotationRecovery = Group + "/recovery"
 	// AnnotationAccept holds the ID of the finding that the user accepts.
 	AnnotationAccept = Group + "/accept"
+	// AnnotationVerify requests a comparison of the replicas with the primary (v1.VerifyRequest).
+	AnnotationVerify = Group + "/verify"
+	// AnnotationDrill requests a restore drill. It holds the time of the request.
+	AnnotationDrill = Group + "/drill"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).
 	AnnotationPromote = Group + "/promote"
 	// AnnotationRestart requests the restart of one instance or of all (v1.RestartRequest).

@@ -20,7 +20,7 @@ const (
 	// Equal precedes the checksum in that row if the server had the rows of the primary. Releases up to 0.4.0 wrote a
 	// single equals sign, also where a restore had other rows.
 	Equal = "=="
-	// Differs replaces the checksum if a restore had other rows.
+	// Differs replaces the checksum if a restore had other rows. One that has a binlog keeps its own checksum.
 	Differs = "differs"
 )
 
@@ -77,7 +77,7 @@ type Check struct{ GTID, Table string }
 
 // FailedChecks returns the comparisons that a restore has replayed on other rows. The result is never nil.
 func FailedChecks(ctx context.Context, db resultset.Querier) (map[Check]bool, error) {
-	rows, err := readChecks(ctx, db, `SELECT gtid, table_name FROM `+Checks+` WHERE checksum_of_primary = '`+Differs+`'`)
+	rows, err := readChecks(ctx, db, `SELECT gtid, table_name FROM `+Checks+` WHERE checksum_of_primary NOT LIKE '=%'`)
 	failed := map[Check]bool{}
 	for _, row := range rows {
 		failed[Check{row[0], row[1]}] = true

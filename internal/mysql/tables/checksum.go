@@ -42,20 +42,25 @@ type summer struct {
 	format  *rowFormat
 	row     []sql.RawBytes
 	hash    hash.Hash
-	scratch [sha256.Size]byte
+	scratch []byte
 }
 
 func newSummer(f *rowFormat) *summer { return &summer{format: f, hash: sha256.New()} }
 
 func (s *summer) add(row []sql.RawBytes) {
 	row = s.canonical(row)
-	s.Rows++
-	s.hash.Reset()
-	s.addTo(&s.Values, row[:s.format.firstGenerated])
-	if generated := row[s.format.firstGenerated:len(s.format.compared)]; len(generated) > 0 {
-		s.addTo(&s.Generated, generated)
-	}
+	s.Checksum = s.Add(s.of(row))
 	clear(row) // a large row must not outlive the next one
+}
+
+// of returns the checksum of one row.
+func (s *summer) of(row []sql.RawBytes) Checksum {
+	s.hash.Reset()
+	sum := Checksum{Rows: 1, Values: s.digest(row[:s.format.firstGenerated])}
+	if generated := row[s.format.firstGenerated:len(s.format.compared)]; len(generated) > 0 {
+		sum.Generated = s.digest(generated)
+	}
+	return sum
 }
 
 // canonical removes the differences between versions, and those that a copy has reported as a Limit.
@@ -73,16 +78,24 @@ func (s *summer) canonical(row []sql.RawBytes) []sql.RawBytes {
 	return s.row
 }
 
-func (s *summer) addTo(sum *[2]uint64, values []sql.RawBytes) {
+// digest collects short values, because each call of the hash has a fixed cost.
+func (s *summer) digest(values []sql.RawBytes) [2]uint64 {
+	const short = 256
+	pending := s.scratch[:0]
 	for _, value := range values {
 		length := int64(len(value))
 		if value == nil {
 			length = -1
 		}
-		s.hash.Write(binary.AppendVarint(s.scratch[:0], length))
+		if pending = binary.AppendVarint(pending, length); length <= short {
+			pending = append(pending, value...)
+			continue
+		}
+		s.hash.Write(pending)
 		s.hash.Write(value)
+		pending = pending[:0]
 	}
-	digest := s.hash.Sum(s.scratch[:0])
-	sum[0] += binary.LittleEndian.Uint64(digest)
-	sum[1] += binary.LittleEndian.Uint64(digest[8:])
+	s.hash.Write(pending)
+	s.scratch = s.hash.Sum(pending[:0])
+	return [2]uint64{binary.LittleEndian.Uint64(s.scratch), binary.LittleEndian.Uint64(s.scratch[8:])}
 }

@@ -46,9 +46,12 @@ func (p Program) Moved(name, table string) Program {
 
 // Triggers returns the triggers of a table. Creating them in this order keeps the order in which they fire.
 func Triggers(ctx context.Context, db *sql.DB, table Name) ([]Program, error) {
-	return ReadPrograms(ctx, db, table.Database, `SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS
-		WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? ORDER BY ACTION_ORDER, TRIGGER_NAME`, table.Database, table.Table)
+	return ReadPrograms(ctx, db, table.Database, ListTriggers, table.Database, table.Table)
 }
+
+// ListTriggers selects the kinds and names of the triggers for a database and a table.
+const ListTriggers = `SELECT 'TRIGGER', TRIGGER_NAME FROM information_schema.TRIGGERS
+	WHERE EVENT_OBJECT_SCHEMA = ? AND EVENT_OBJECT_TABLE = ? ORDER BY ACTION_ORDER, TRIGGER_NAME`
 
 // Programs returns the routines, views and events of a database. Views that use fewer other views come first.
 func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, err error) {
@@ -69,7 +72,7 @@ func Programs(ctx context.Context, db *sql.DB, database string) (all []Program, 
 }
 
 // ReadPrograms returns the programs of a database that a query lists by kind and name.
-func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args ...any) (programs []Program, err error) {
+func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args ...any) ([]Program, error) {
 	names, err := Query(ctx, db, list, args...)
 	if err != nil || len(names) == 0 {
 		return nil, err
@@ -79,6 +82,11 @@ func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args .
 		return nil, err
 	}
 	defer Discard(conn)
+	return ReadProgramsIn(ctx, conn, database, names)
+}
+
+// ReadProgramsIn reads programs by kind and name. It changes the session's database and its character set of results.
+func ReadProgramsIn(ctx context.Context, conn *sql.Conn, database string, names [][]string) (programs []Program, _ error) {
 	// Without the conversion, a definition would arrive in the character set of the client that created it.
 	if err := Exec(ctx, conn, "SET character_set_results = utf8mb4", "USE "+identifier.Quote(database)); err != nil {
 		return nil, err

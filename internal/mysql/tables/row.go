@@ -39,6 +39,9 @@ type field struct {
 }
 
 func (c column) expression() string {
+	if c.hashed {
+		return "SHA2(" + c.name + ", 256)"
+	}
 	switch c.kind { //nolint:exhaustive // the others are read as they are
 	case kindFloat:
 		return c.name + " * 1e0" // a FLOAT is printed with six digits, a DOUBLE exactly

@@ -41,6 +41,9 @@ func Open(config *mysql.Config) (*sql.DB, error) { return open(config, sessionSe
 // OpenReader is Open for a server of MySQL 5.7 or later that receives no rows. It needs no privilege.
 func OpenReader(config *mysql.Config) (*sql.DB, error) { return open(config, readerSetup, 0) }
 
+// PrepareReader gives a session of another pool the settings of OpenReader. It must be discarded afterwards.
+func PrepareReader(ctx context.Context, conn *sql.Conn) error { return Exec(ctx, conn, readerSetup) }
+
 // open returns a pool that sends parameters in pieces of packet bytes, or for 0 of the server's max_allowed_packet.
 func open(config *mysql.Config, setup string, packet int) (*sql.DB, error) {
 	config = config.Clone()

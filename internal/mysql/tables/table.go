@@ -83,6 +83,8 @@ type column struct {
 	generated, virtual bool
 	// long is true for a string column whose values can exceed largeRow.
 	long bool
+	// hashed is true if the server sends a hash in place of the value; see Scanner.
+	hashed bool
 }
 
 // Describe reads a table's definition, columns and size. It writes nothing. Before MySQL 9.7, it may scan the table for

@@ -54,7 +54,7 @@ type Cluster struct {
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
 	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.catchUpAlerts(), c.operationAlerts(), c.autopilotAlerts(),
-		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts())
+		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts(), c.verificationAlerts())
 }
 
 // Names returns the names of alerts.

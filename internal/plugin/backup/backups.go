@@ -11,7 +11,6 @@ import (
 
 	"github.com/spf13/cobra"
 	"k8s.io/apimachinery/pkg/api/meta"
-	"k8s.io/utils/ptr"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -78,6 +77,9 @@ func backupsTable(backups []mysqlv1.MySQLBackup) string {
 		if phase != mysqlv1.OperationCompleted {
 			message = phaseState(b.Status.Phase, b.Status.Progress, b.Status.Conditions).message
 		}
+		if suspect := meta.FindStatusCondition(b.Status.Conditions, string(mysqlv1.ConditionSuspect)); suspect != nil {
+			phase, message = mysqlv1.OperationPhase(suspect.Type), suspect.Message
+		}
 		if meta.IsStatusConditionTrue(b.Status.Conditions, string(mysqlv1.ConditionExpired)) {
 			phase = mysqlv1.OperationPhase(mysqlv1.ConditionExpired)
 		}
@@ -118,7 +120,7 @@ func StatusRows(c *mysqlv1.MySQLCluster) [][]string {
 }
 
 func backupSummary(c *mysqlv1.MySQLCluster) string {
-	status := ptr.Deref(c.Status.Backup, mysqlv1.ClusterBackupStatus{})
+	status := backupStatus(c)
 	var parts []string
 	if _, enabled := spec.ForCluster(c); !enabled {
 		parts = append(parts, "not configured (spec.backup)")
@@ -130,6 +132,9 @@ func backupSummary(c *mysqlv1.MySQLCluster) string {
 	}
 	if status.NextScheduleTime != nil {
 		parts = append(parts, "next "+cli.Timestamp(status.NextScheduleTime))
+	}
+	if status.LastVerifiedTime != nil {
+		parts = append(parts, "last drill "+cli.Timestamp(status.LastVerifiedTime))
 	}
 	if span := recoverableRange(c); span != "" {
 		parts = append(parts, "recoverable from "+span)

@@ -17,15 +17,24 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// CheckRequestable rejects a request that the operator would not answer. The operator decides whether to execute it.
-func CheckRequestable(c *mysqlv1.MySQLCluster, instance string) error {
+// CheckAnswers rejects a request that the operator would not answer. The operator decides whether to execute it.
+func CheckAnswers(c *mysqlv1.MySQLCluster) error {
 	switch {
 	case c.DeletionTimestamp != nil:
 		return errors.New(c.Name + " is being deleted")
 	case c.Annotations[naming.AnnotationPaused] == "true":
 		return errors.New(c.Name + " is paused, so the operator would not answer; resume it with: kubectl annotate -n " +
 			c.Namespace + " mysqlcluster " + c.Name + " " + naming.AnnotationPaused + "-")
-	case naming.IsReadReplica(c.Name, instance):
+	}
+	return nil
+}
+
+// CheckRequestable is CheckAnswers for a request about a member.
+func CheckRequestable(c *mysqlv1.MySQLCluster, instance string) error {
+	if err := CheckAnswers(c); err != nil {
+		return err
+	}
+	if naming.IsReadReplica(c.Name, instance) {
 		return fmt.Errorf("%s is a read replica, and this command applies only to members", instance)
 	}
 	return CheckOneOf(c, InstanceNames(c), instance)
@@ -38,6 +47,14 @@ func (s Session) SendRequest(ctx context.Context, c *mysqlv1.MySQLCluster, key s
 		return fmt.Errorf("encode request: %w", err)
 	}
 	return s.Annotate(ctx, c, key, string(value))
+}
+
+// Waits reports whether a command waits for the result of its request. If not, it prints what was requested.
+func (s Session) Waits(timeout time.Duration, requested string) bool {
+	if timeout == 0 {
+		s.Print("Requested " + requested + ".")
+	}
+	return timeout != 0
 }
 
 // Annotate sets an annotation, or removes it if value is nil.

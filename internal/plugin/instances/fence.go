@@ -54,7 +54,7 @@ func UnfenceCommand(open cli.Opener) *cobra.Command {
 }
 
 func (o *fenceOptions) fence(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster, instance string) error {
-	if err := s.Annotate(ctx, c, naming.AnnotationFence(instance), string(c.UID)); err != nil || !waits(s, o.timeout, "fencing of "+instance) {
+	if err := s.Annotate(ctx, c, naming.AnnotationFence(instance), string(c.UID)); err != nil || !s.Waits(o.timeout, "fencing of "+instance) {
 		return err
 	}
 	why, err := o.awaitInstance(ctx, s, c, instance, func(i mysqlv1.InstanceStatus) bool { return i.State == cli.StateFenced })
@@ -73,7 +73,7 @@ func (o *fenceOptions) unfence(ctx context.Context, s cli.Session, c *mysqlv1.My
 	if _, wanted := c.Annotations[naming.AnnotationFence(instance)]; !wanted {
 		return errors.New("instance " + instance + " is not fenced; run `kubectl mysql why` to see its state")
 	}
-	if err := s.Annotate(ctx, c, naming.AnnotationFence(instance), nil); err != nil || !waits(s, o.timeout, "unfencing of "+instance) {
+	if err := s.Annotate(ctx, c, naming.AnnotationFence(instance), nil); err != nil || !s.Waits(o.timeout, "unfencing of "+instance) {
 		return err
 	}
 	why, err := o.awaitInstance(ctx, s, c, instance, func(i mysqlv1.InstanceStatus) bool { return i.State != cli.StateFenced && i.InSync })

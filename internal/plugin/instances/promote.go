@@ -40,7 +40,8 @@ func PromoteCommand(open cli.Opener) *cobra.Command {
 The operator closes the old primary, waits for the instance to catch up, and opens it. Writes pause briefly and no data
 is lost. If the switchover times out, the old primary is reopened and the command reports why.
 
---force kills commits that prevent the old primary from closing. No acknowledged write is lost.
+--force kills commits that prevent the old primary from closing. No acknowledged write is lost. It also allows an
+instance whose data differs from the primary's, and makes that data the cluster's.
 
 --accept-data-loss is for disaster recovery, when every instance that holds all acknowledged writes is lost. The
 operator rejects it while such an instance is available. If the lost instances return, their data is preserved but not
@@ -50,7 +51,7 @@ clients could write to both primaries (split brain).`,
   kubectl mysql promote my-cluster my-cluster-2 --accept-data-loss`,
 		RunE: onInstance(open, o.run),
 	}
-	command.Flags().BoolVar(&o.force, "force", false, "Kill commits that prevent the old primary from closing.")
+	command.Flags().BoolVar(&o.force, "force", false, "Kill commits that prevent the old primary from closing, and allow an instance that differs.")
 	command.Flags().BoolVar(&o.acceptDataLoss, "accept-data-loss", false, "Promote even if acknowledged writes may be lost. Prompts for the instance name.")
 	command.Flags().BoolVarP(&o.yes, "yes", "y", false, "Do not prompt for confirmation.")
 	command.Flags().DurationVar(&o.timeout, "timeout", time.Minute, "How long to wait for the result; 0 returns immediately.")
@@ -67,14 +68,6 @@ func onInstance(open cli.Opener, run func(context.Context, cli.Session, *mysqlv1
 	})
 }
 
-// waits reports whether a command waits for the result of its request. If not, it prints what was requested.
-func waits(s cli.Session, timeout time.Duration, requested string) bool {
-	if timeout == 0 {
-		s.Print("Requested " + requested + ".")
-	}
-	return timeout != 0
-}
-
 func (o *promotion) run(ctx context.Context, s cli.Session, cluster *mysqlv1.MySQLCluster, instance string) error {
 	if o.acceptDataLoss && !o.yes && !s.Confirm(risk(cluster, instance), instance) {
 		return errors.New("canceled: the input does not match " + instance)
@@ -82,7 +75,7 @@ func (o *promotion) run(ctx context.Context, s cli.Session, cluster *mysqlv1.MyS
 	request := mysqlv1.PromoteRequest{
 		ID: uuid.NewV4().String(), Object: string(cluster.UID), Instance: instance, Force: o.force, AcceptDataLoss: o.acceptDataLoss,
 	}
-	if err := s.SendRequest(ctx, cluster, naming.AnnotationPromote, request); err != nil || !waits(s, o.timeout, "promotion of "+instance) {
+	if err := s.SendRequest(ctx, cluster, naming.AnnotationPromote, request); err != nil || !s.Waits(o.timeout, "promotion of "+instance) {
 		return err
 	}
 	return awaitAnswer(ctx, s, cluster, request, o.timeout)

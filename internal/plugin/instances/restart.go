@@ -83,7 +83,7 @@ func restart(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster, instan
 		return err
 	}
 	request := mysqlv1.RestartRequest{Instance: instance, Pod: string(pods[instance].UID)}
-	if err := sendRestart(ctx, s, c, &request, consequence(c, instance)); err != nil || !waits(s, timeout, "a restart of "+instance) {
+	if err := sendRestart(ctx, s, c, &request, consequence(c, instance)); err != nil || !s.Waits(timeout, "a restart of "+instance) {
 		return err
 	}
 	return awaitRestart(ctx, s, c, request, timeout)

@@ -22,7 +22,7 @@ func restartAll(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster, o r
 		return err
 	}
 	request := mysqlv1.RestartRequest{All: true, Retry: o.retry}
-	if err := sendRestart(ctx, s, c, &request, rollingConsequence(c)); err != nil || !waits(s, o.timeout, "a rolling restart of "+c.Name) {
+	if err := sendRestart(ctx, s, c, &request, rollingConsequence(c)); err != nil || !s.Waits(o.timeout, "a rolling restart of "+c.Name) {
 		return err
 	}
 	return awaitRestartAll(ctx, s, c, request, o.timeout)

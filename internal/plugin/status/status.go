@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/plugin/liveimport"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/sites"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/top"
+	"github.com/keelson-dev/mysql-operator/internal/plugin/verify"
 )
 
 // Command returns `kubectl mysql status`.
@@ -66,7 +67,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	rows = append(rows, sites.StatusRows(c)...)
 	rows = append(rows, rolloutRows(c)...)
 	rows = append(rows, waitingRows(c)...)
-	return cli.Columns(append(rows, backup.StatusRows(c)...))
+	return cli.Columns(slices.Concat(rows, verify.StatusRows(c), backup.StatusRows(c)))
 }
 
 // waitingRows returns a line for each change of the spec that waits for another operation.
@@ -146,7 +147,8 @@ func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 		shown := slices.ContainsFunc(out, func(o metav1.Condition) bool {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
-		expected := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSingleInstance, mysqlv1.ReasonNoDrillYet}, mysqlv1.Reason(condition.Reason))
+		expected := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSingleInstance, mysqlv1.ReasonNoDrillYet, mysqlv1.ReasonNotVerifiedYet},
+			mysqlv1.Reason(condition.Reason))
 		// The operator is making no progress although the cluster is not steady.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
 		if !isSummary(condition) && (isAbnormal(condition) || stuck) && !shown && !expected {

@@ -97,6 +97,10 @@ func Writer(owner metav1.Object) plan.Writer {
 func ForCluster(in resources.Input, name string, kind task.Kind) (Pod, error) {
 	settings, _ := spec.ForCluster(in.Cluster)
 	timeline, err := Timeline(in.Cluster)
+	t := task.Task{Kind: kind, Timeline: timeline, Writer: Writer(in.Cluster)}
+	if slices.Contains([]task.Kind{task.KindBackup, task.KindDrill, task.KindTables}, kind) { // a change would restart an agent
+		t.Suspect = spec.SuspectIDs(in.Cluster)
+	}
 	return Pod{
 		Name:      name,
 		Owner:     OwnedBy(in.Cluster, "MySQLCluster"),
@@ -105,7 +109,7 @@ func ForCluster(in resources.Input, name string, kind task.Kind) (Pod, error) {
 		Platform:  in.Platform,
 		Paths:     []mysqlv1.StoragePath{settings.StoragePath},
 		Access:    settings.StorageAccess,
-		Task:      task.Task{Kind: kind, Timeline: timeline, Writer: Writer(in.Cluster)},
+		Task:      t,
 	}, err
 }
 

@@ -42,7 +42,8 @@ func (c *Client) dialManager(instance task.Instance) (*grpc.ClientConn, error) {
 		grpc.WithKeepaliveParams(keepalive.ClientParameters{Time: keepaliveInterval, Timeout: keepaliveTimeout}))
 }
 
-func (c *Client) manager(instance task.Instance) (*grpc.ClientConn, error) {
+// Manager returns the connection to the manager of an instance, which the caller must not close.
+func (c *Client) Manager(instance task.Instance) (*grpc.ClientConn, error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.managers == nil {
@@ -71,7 +72,7 @@ func (c *Client) discard(instance task.Instance, conn *grpc.ClientConn) {
 
 // ask returns the reply of an instance of this timeline.
 func (c *Client) ask(ctx context.Context, instance task.Instance) (*wire.AskReply, error) {
-	conn, err := c.manager(instance)
+	conn, err := c.Manager(instance)
 	if err != nil {
 		return nil, fmt.Errorf("instance %s: %w", instance.Name, err)
 	}
@@ -165,7 +166,7 @@ func LacksSpace(err error) bool { return status.Code(err) == codes.ResourceExhau
 
 // CommitEmpty asks a primary that accepts writes to commit empty transactions with these GTIDs. It does not wait.
 func (c *Client) CommitEmpty(ctx context.Context, primary task.Instance, set gtid.Set) error {
-	conn, err := c.manager(primary)
+	conn, err := c.Manager(primary)
 	if err != nil {
 		return err
 	}

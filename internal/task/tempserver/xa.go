@@ -51,6 +51,9 @@ func (g *xaGuard) flags() []string {
 	return []string{
 		"--log-bin=" + strings.TrimSuffix(g.Index, ".index"), "--log-bin-index=" + g.Index, "--log-replica-updates=ON",
 		"--sync-binlog=0", "--max-binlog-size=16M", "--binlog-expire-logs-seconds=1", "--loose-log-bin-trust-function-creators=ON",
+		// The comparison of numbered rows stores NULL on a server with a binlog, to stop a replica that differs. A restore
+		// must continue, and reports the table instead.
+		"--replica-skip-errors=1048",
 	}
 }
 

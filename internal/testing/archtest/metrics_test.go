@@ -40,6 +40,9 @@ func TestMetricsPage(t *testing.T) {
 	if _, err := metrics.NewBackups(operator); err != nil {
 		t.Fatal(err)
 	}
+	if _, err := metrics.NewVerification(operator); err != nil {
+		t.Fatal(err)
+	}
 	if _, err := metrics.NewSites(operator); err != nil {
 		t.Fatal(err)
 	}

@@ -404,6 +404,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: recoverableTo
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: suspect
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
     - name: transactionsSinceFullBackup
       type:
         scalar: numeric
@@ -1203,6 +1209,9 @@ var schemaYAML = typed.YAMLObject(`types:
           elementRelationship: associative
           keys:
           - type
+    - name: donor
+      type:
+        scalar: string
     - name: gtidSet
       type:
         scalar: string
@@ -1455,6 +1464,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: sites
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.SitesStatus
+    - name: verification
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.VerificationStatus
 - name: com.github.keelson-dev.mysql-operator.api.v1.MySQLDatabase
   map:
     fields:
@@ -2055,6 +2067,33 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: time
       type:
         scalar: untyped
+- name: com.github.keelson-dev.mysql-operator.api.v1.ReplicaDifference
+  map:
+    fields:
+    - name: accepted
+      type:
+        scalar: boolean
+    - name: cleanTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: endTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: incarnation
+      type:
+        scalar: string
+    - name: name
+      type:
+        scalar: string
+    - name: objects
+      type:
+        list:
+          elementType:
+            scalar: string
+          elementRelationship: atomic
+    - name: repairFrom
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ReplicationSpec
   map:
     fields:
@@ -2075,6 +2114,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: minInSync
       type:
         scalar: numeric
+    - name: verifyInterval
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
 - name: com.github.keelson-dev.mysql-operator.api.v1.RestStatus
   map:
     fields:
@@ -2614,6 +2656,27 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: window
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MaintenanceWindow
+- name: com.github.keelson-dev.mysql-operator.api.v1.VerificationStatus
+  map:
+    fields:
+    - name: answered
+      type:
+        scalar: string
+    - name: differences
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.ReplicaDifference
+          elementRelationship: atomic
+    - name: incomplete
+      type:
+        scalar: string
+    - name: percent
+      type:
+        scalar: numeric
+    - name: verifiedTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

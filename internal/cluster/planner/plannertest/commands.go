@@ -56,6 +56,8 @@ func commands() map[string]func(*script, []string) error {
 		"foreign-uid":  forEachInstance(func(i *Instance) { i.SetForeignClusterUID() }),
 		"purge":        forEachInstance(func(i *Instance) { i.Purge() }),
 		"write-errant": forEachInstance(func(i *Instance) { i.WriteErrant() }),
+		"differ":       forEachInstance(func(i *Instance) { i.Differ() }),
+		"repair":       forEachInstance(func(i *Instance) { i.Repair() }),
 		"break":        forEachInstance(func(i *Instance) { i.BreakApplier() }),
 		"lag":          (*script).lag,                                // lag c-1 30s
 		"recovery":     (*script).recovery,                           // recovery c-0 5m: extra start time after an unclean stop

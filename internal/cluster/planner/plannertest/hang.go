@@ -122,6 +122,20 @@ func (i *Instance) BreakApplier() {
 	}
 }
 
+// Differ makes a replica's rows known to differ from the primary's, until it is cloned.
+func (i *Instance) Differ() {
+	if i.disk != nil {
+		i.differing = i.disk.marker.Incarnation
+		i.w.objectsChanged()
+	}
+}
+
+// Repair is Differ, with the decision to re-clone the replica from the current primary.
+func (i *Instance) Repair() {
+	i.repairFrom = i.w.HA.Primary
+	i.Differ()
+}
+
 // WriteErrant writes directly to the instance, as a privileged user can.
 func (i *Instance) WriteErrant() {
 	d := i.disk

@@ -18,6 +18,9 @@ type Instance struct {
 	StartupFailure string
 	Leaving        bool
 	FenceWanted    bool
+	// differing is the incarnation whose rows differ from the primary's, and repairFrom the primary that it may be
+	// re-cloned from.
+	differing, repairFrom string
 	// Behind is the lag of its applier.
 	Behind time.Duration
 	// PoolLoad is how long its mysqld loads the buffer pool after a start.

@@ -211,6 +211,9 @@ func (w *World) view(ha planner.HA, see func(*Instance) observation) planner.Vie
 		}
 		if s.known && i.pod {
 			p.Report = planner.Of(s.report)
+			m, _ := s.report.Marker.Get()
+			p.Differs = i.differing != "" && i.differing == m.Incarnation && i.Name != ha.Primary
+			p.Repair = p.Differs && i.repairFrom == ha.Primary
 		}
 		v.Instances = append(v.Instances, p)
 	}

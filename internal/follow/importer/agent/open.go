@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 
@@ -101,7 +102,7 @@ func (a *Agent) applyAccounts(ctx context.Context, db *sql.DB, origin imported.O
 // applyEvents gives each event the state that it has on the source. The primary then records that, as for any client.
 func (a *Agent) applyEvents(ctx context.Context, db *sql.DB, origin imported.Origin) (warnings []string, _ error) {
 	databases, err := tables.Query(ctx, a.source.DB, `SELECT DISTINCT EVENT_SCHEMA, @@event_scheduler FROM information_schema.EVENTS
-		WHERE EVENT_SCHEMA`+outside.UserSchemas)
+		WHERE EVENT_SCHEMA`+content.UserSchemas)
 	for _, row := range databases {
 		events, err := outside.Events(ctx, a.source.DB, row[0])
 		if err != nil {

@@ -11,7 +11,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
@@ -29,7 +29,7 @@ func (v *verifier) recheck(ctx context.Context, r control.Request) error {
 	others, errOthers := tables.Query(ctx, db, `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
 		WHERE (GENERATION_EXPRESSION REGEXP ' / |(aes_..crypt|date_format|dayname|monthname|week)[(]' OR ? AND DATA_TYPE IN ('enum', 'set')
 		AND (INSTR(COLUMN_TYPE, ?) OR LENGTH(COLUMN_TYPE) > CHAR_LENGTH(COLUMN_TYPE) OR IFNULL(CHARACTER_SET_NAME, 'binary') = 'binary'))
-		AND TABLE_SCHEMA`+outside.UserSchemas, len(cluster.Accepted) > 0, "?")
+		AND TABLE_SCHEMA`+content.UserSchemas, len(cluster.Accepted) > 0, "?")
 	owners, errOwners := tables.Query(ctx, v.stream.source.DB, "SELECT 1 FROM mysql.user WHERE User = ?", cluster.Owner)
 	if err := errors.Join(errZoned, errOthers, errOwners); err != nil {
 		return err

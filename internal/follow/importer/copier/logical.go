@@ -12,7 +12,6 @@ import (
 	"uuid"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/feed"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -96,7 +95,7 @@ func (s *schema) limits() (all []tables.Limit) {
 }
 
 func (j *job) reviewLimits(limits []tables.Limit) {
-	j.review(content.Differences(limits)...)
+	j.review(outside.Differences(limits)...)
 }
 
 // analyze keeps the cluster from planning queries with the statistics of tables that were still empty.

@@ -10,10 +10,10 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/imported"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )

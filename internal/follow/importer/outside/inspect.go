@@ -15,15 +15,13 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/inexact"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
-// UserSchemas is the condition on an imported database's name. Without the cast, MySQL 5.7 would ignore case.
-const UserSchemas = ` NOT IN (CAST('mysql' AS BINARY), 'sys', 'information_schema', 'performance_schema')`
-
-// IsUserSchema is UserSchemas for a name.
+// IsUserSchema is content.UserSchemas for a name.
 func IsUserSchema(name string) bool {
 	return !slices.Contains([]string{"mysql", "sys", "information_schema", "performance_schema"}, name)
 }
@@ -112,13 +110,13 @@ func (s *Server) inspectObjects(ctx context.Context, f *check.Source) error {
 		return values
 	}
 	f.ClonePlugin = len(list(`SELECT 1 FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'clone' AND PLUGIN_STATUS = 'ACTIVE'`)) > 0
-	f.EnabledEvents = len(list(`SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' AND EVENT_SCHEMA`+UserSchemas)) > 0
+	f.EnabledEvents = len(list(`SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' AND EVENT_SCHEMA`+content.UserSchemas)) > 0
 	f.PlainClients = slices.DeleteFunc(list(`SELECT DISTINCT PROCESSLIST_USER FROM performance_schema.threads
 		WHERE CONNECTION_TYPE = 'TCP/IP' AND PROCESSLIST_USER <> ? ORDER BY 1`, s.Login.User), accounts.Omitted)
 	for _, from := range []string{
 		"VIEWS WHERE TABLE_SCHEMA", "ROUTINES WHERE ROUTINE_SCHEMA", "TRIGGERS WHERE TRIGGER_SCHEMA", "EVENTS WHERE EVENT_SCHEMA",
 	} {
-		for _, definer := range list(`SELECT DISTINCT DEFINER FROM information_schema.` + from + UserSchemas) {
+		for _, definer := range list(`SELECT DISTINCT DEFINER FROM information_schema.` + from + content.UserSchemas) {
 			at := strings.LastIndexByte(definer, '@')
 			f.Definers = append(f.Definers, accounts.Name(definer[:max(0, at)], definer[at+1:]))
 		}
@@ -137,13 +135,13 @@ func (s *Server) inspectObjects(ctx context.Context, f *check.Source) error {
 // Databases returns the databases to import. MySQL 5.7 also lists directories such as lost+found.
 func (s *Server) Databases(ctx context.Context) ([]string, error) {
 	return Column(ctx, s.DB, `SELECT SCHEMA_NAME FROM information_schema.SCHEMATA WHERE SCHEMA_NAME NOT LIKE '#mysql50#%'
-		AND SCHEMA_NAME`+UserSchemas)
+		AND SCHEMA_NAME`+content.UserSchemas)
 }
 
 // Tables returns the tables to import, in the order of their quoted names.
 func (s *Server) Tables(ctx context.Context) ([]check.Table, error) {
 	keys, err := tables.Query(ctx, s.DB, `SELECT TABLE_SCHEMA, TABLE_NAME FROM information_schema.COLUMNS
-		WHERE COLUMN_KEY = 'PRI' AND TABLE_SCHEMA`+UserSchemas)
+		WHERE COLUMN_KEY = 'PRI' AND TABLE_SCHEMA`+content.UserSchemas)
 	if err != nil {
 		return nil, fmt.Errorf("list the source's keys: %w", err)
 	}
@@ -152,7 +150,7 @@ func (s *Server) Tables(ctx context.Context) ([]check.Table, error) {
 		keyed[[2]string(row)] = true
 	}
 	rows, err := tables.Query(ctx, s.DB, `SELECT TABLE_SCHEMA, TABLE_NAME, ENGINE, DATA_LENGTH, INDEX_LENGTH, UPPER(CREATE_OPTIONS)
-		FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA`+UserSchemas)
+		FROM information_schema.TABLES WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA`+content.UserSchemas)
 	if err != nil {
 		return nil, fmt.Errorf("list the source's tables: %w", err)
 	}
@@ -169,17 +167,11 @@ func (s *Server) Tables(ctx context.Context) ([]check.Table, error) {
 
 // Events returns the events of a database.
 func Events(ctx context.Context, db *sql.DB, database string) ([]tables.Program, error) {
-	return tables.ReadPrograms(ctx, db, database, `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE `+IsDatabase("EVENT_SCHEMA"), database)
+	return tables.ReadPrograms(ctx, db, database, `SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE `+content.IsDatabase("EVENT_SCHEMA"), database)
 }
 
 // number returns 0 for NULL.
 func number(text string) int64 {
 	value, _ := strconv.ParseInt(text, 10, 64)
 	return value
-}
-
-// IsDatabase returns the condition that a column has the name in a placeholder. In its lists of routines and events,
-// MySQL 5.7 ignores case and accents, and would add those of a database with a similar name.
-func IsDatabase(column string) string {
-	return "CAST(IF(@@lower_case_table_names = 1, LOWER(" + column + "), " + column + ") AS BINARY) = ?"
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/history"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
@@ -62,7 +63,7 @@ func (s *Server) IndirectNames(ctx context.Context) (names []string, _ error) {
 		"SELECT LOWER(EVENT_OBJECT_TABLE) FROM information_schema.TRIGGERS WHERE TRIGGER_SCHEMA",
 		"SELECT LOWER(REFERENCED_TABLE_NAME) FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA",
 	} {
-		found, err := Column(ctx, s.DB, query+UserSchemas)
+		found, err := Column(ctx, s.DB, query+content.UserSchemas)
 		if err != nil {
 			return nil, fmt.Errorf("list the source's views, functions, triggers and foreign keys: %w", err)
 		}

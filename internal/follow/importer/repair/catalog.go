@@ -7,7 +7,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )

@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
 

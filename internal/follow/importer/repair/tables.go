@@ -11,8 +11,8 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/content"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -137,7 +137,7 @@ func (r *Repairer) Difference(original, copied content.Table) string {
 }
 
 func (r *Repairer) review(limits []tables.Limit) error {
-	return r.accept(content.Differences(limits)...)
+	return r.accept(outside.Differences(limits)...)
 }
 
 // accept reports differences if the user has accepted all of them, and otherwise refuses them.

@@ -139,7 +139,7 @@ func (a *Agent) handle(ctx context.Context, r site.Request) site.Report {
 // state returns what the site publishes. The caller holds the lock.
 func (a *Agent) state() site.State {
 	s, now := a.request.State, time.Now()
-	if s.Time = now; now.Sub(a.requested) > operatorTimeout {
+	if s.Time, s.Delayed = now, a.request.Delay > 0; now.Sub(a.requested) > operatorTimeout {
 		s.Obstacle = "the operator is not running"
 	}
 	if err := a.contact.streamErr; err != nil && a.Task.Site.Archive == nil { // after a switchover, this site could not follow

@@ -31,6 +31,7 @@ func (a *Agent) startLink(ctx context.Context, tasks *sync.WaitGroup) error {
 		return err
 	}
 	tasks.Go(func() { a.every(ctx, time.Second, tick, a.exchange) })
+	tasks.Go(func() { a.every(ctx, time.Second, time.Second, a.offerSessions) })
 	tasks.Go(func() {
 		link.Serve(ctx, listener, func(socket net.Conn) {
 			conn, request, err := link.Accept(socket, a.Task.Site.KeyFile)
@@ -84,6 +85,8 @@ func (a *Agent) answerPeer(ctx context.Context, conn net.Conn, request link.Mess
 		return a.lessor.Grant(ctx, conn, request.LeaseID, a.lend)
 	case request.Kind == link.Resume:
 		return a.lessor.Resume(conn, request.LeaseID)
+	case request.Kind == link.Verify:
+		return a.serveComparison(ctx, conn)
 	case request.Kind == link.Clone && request.Offer != nil:
 		return a.serveClone(ctx, conn, request.Offer.Instance)
 	}
@@ -95,6 +98,18 @@ func (a *Agent) lastRequest() (r site.Request) {
 	return r
 }
 
+// while returns a context that ends with a condition.
+func while(ctx context.Context, holds func() bool) (context.Context, context.CancelFunc) {
+	ctx, cancel := context.WithCancel(ctx)
+	go func() {
+		defer cancel()
+		for backoff.Sleep(ctx, 5*tick) && holds() {
+			continue
+		}
+	}()
+	return ctx, cancel
+}
+
 // serveBinlogs ends the session when the primary changes, because one on a failed node would hang.
 func (a *Agent) serveBinlogs(ctx context.Context, conn net.Conn) error {
 	name := a.lastRequest().Primary
@@ -102,14 +117,9 @@ func (a *Agent) serveBinlogs(ctx context.Context, conn net.Conn) error {
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithCancel(ctx)
+	ctx, cancel := while(ctx, func() bool { return a.lastRequest().Primary == name })
 	defer cancel()
-	go func() {
-		defer session.Close()
-		for backoff.Sleep(ctx, 5*tick) && a.lastRequest().Primary == name {
-			continue
-		}
-	}()
+	context.AfterFunc(ctx, session.Close)
 	if _, err := committed(query(session, selectCommitted)); err != nil {
 		return err
 	}

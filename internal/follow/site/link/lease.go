@@ -69,7 +69,7 @@ func (l *lease) attach(conn net.Conn, offer *Offer, ended <-chan struct{}) {
 	number, last := l.connections.Add(1), make(chan Message, 1)
 	go func() {
 		_ = Send(conn, Message{Offer: offer, LeaseID: l.id}) // the read fails too
-		m, _ := receive(conn)                                // it is empty after an error
+		m, _ := Receive(conn)                                // it is empty after an error
 		last <- m
 	}()
 	select {

@@ -24,7 +24,7 @@ func (r *recipient) connect(answer func(net.Conn) error) (net.Conn, error) {
 			_ = Send(other, Message{Error: err.Error()})
 		}
 	}()
-	_, err := receive(own)
+	_, err := Receive(own)
 	return own, err
 }
 

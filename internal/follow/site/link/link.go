@@ -41,6 +41,8 @@ const (
 	Release Kind = "release"
 	// Clone continues as a session on that donor.
 	Clone Kind = "clone"
+	// Verify continues with the documents of a comparison with the standby's primary.
+	Verify Kind = "verify"
 )
 
 // Message is a request or a reply.
@@ -53,6 +55,8 @@ type Message struct {
 	// State is a site.State. Backup pods, which use this package, do not depend on the API types.
 	State json.RawMessage `json:"state,omitempty"`
 	Offer *Offer          `json:"offer,omitempty"`
+	// Document is an encoded wire.Document.
+	Document []byte `json:"document,omitempty"`
 	// LeaseID is chosen by the recipient, and repeated in the reply.
 	LeaseID string `json:"leaseID,omitempty"`
 }
@@ -78,7 +82,7 @@ func Open(ctx context.Context, to task.Site, request Message) (_ net.Conn, reply
 	defer context.AfterFunc(ctx, func() { _ = conn.Close() })() // the pending call fails
 	request.Group, request.From = to.Group, to.Self
 	if err = Send(conn, request); err == nil {
-		reply, err = receive(conn)
+		reply, err = Receive(conn)
 	}
 	if err != nil {
 		_ = conn.Close() // it has failed
@@ -102,7 +106,7 @@ func Accept(socket net.Conn, keyFile string) (net.Conn, Message, error) {
 		return nil, Message{}, err
 	}
 	conn := tls.Server(socket, config)
-	request, err := receive(conn)
+	request, err := Receive(conn)
 	return conn, request, errors.Join(err, socket.SetDeadline(time.Time{}))
 }
 
@@ -115,7 +119,8 @@ func Send(to io.Writer, m Message) error {
 	return err
 }
 
-func receive(from io.Reader) (m Message, _ error) {
+// Receive reads what Send has written. A message with an Error is returned as one.
+func Receive(from io.Reader) (m Message, _ error) {
 	var size int64
 	if err := binary.Read(from, binary.BigEndian, &size); err != nil {
 		return m, err

@@ -46,7 +46,7 @@ func TestLinkAdmitsOnlyTheSameKey(t *testing.T) {
 	}
 	defer func() { _ = conn.Close() }()
 	_ = Send(conn, Message{})
-	if reply, err := receive(conn); err == nil || reply.Error != "" {
+	if reply, err := Receive(conn); err == nil || reply.Error != "" {
 		t.Errorf("a client with another key got %+v", reply)
 	}
 }

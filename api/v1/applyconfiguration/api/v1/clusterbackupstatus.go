@@ -19,7 +19,7 @@ type ClusterBackupStatusApplyConfiguration struct {
 	LastVerifiedTime *metav1.Time `json:"lastVerifiedTime,omitempty"`
 	// nextScheduleTime is when the next scheduled backup starts.
 	NextScheduleTime *metav1.Time `json:"nextScheduleTime,omitempty"`
-	// lastVerifyScheduleTime is the scheduled time of the most recent restore drill.
+	// lastVerifyScheduleTime is the scheduled or requested time of the most recent restore drill.
 	LastVerifyScheduleTime *metav1.Time `json:"lastVerifyScheduleTime,omitempty"`
 	// recoverableFrom is the earliest time of the unbroken range that can be restored.
 	RecoverableFrom *metav1.Time `json:"recoverableFrom,omitempty"`
@@ -29,6 +29,8 @@ type ClusterBackupStatusApplyConfiguration struct {
 	// transactionsSinceFullBackup is the number of transactions that a restore of the latest point would replay. It is
 	// updated together with recoverableTo.
 	TransactionsSinceFullBackup *int64 `json:"transactionsSinceFullBackup,omitempty"`
+	// suspect lists the snapshot IDs of the newest backups that have the condition Suspect. A restore prefers others.
+	Suspect []string `json:"suspect,omitempty"`
 	// drillTiming is how long the drill at lastVerifiedTime took to build the data.
 	DrillTiming *RestoreTimingApplyConfiguration `json:"drillTiming,omitempty"`
 }
@@ -92,6 +94,16 @@ func (b *ClusterBackupStatusApplyConfiguration) WithRecoverableTo(value metav1.T
 // If called multiple times, the TransactionsSinceFullBackup field is set to the value of the last call.
 func (b *ClusterBackupStatusApplyConfiguration) WithTransactionsSinceFullBackup(value int64) *ClusterBackupStatusApplyConfiguration {
 	b.TransactionsSinceFullBackup = &value
+	return b
+}
+
+// WithSuspect adds the given value to the Suspect field in the declarative configuration
+// and returns the receiver, so that objects can be build by chaining "With" function invocations.
+// If called multiple times, values provided by each call will be appended to the Suspect field.
+func (b *ClusterBackupStatusApplyConfiguration) WithSuspect(values ...string) *ClusterBackupStatusApplyConfiguration {
+	for i := range values {
+		b.Suspect = append(b.Suspect, values[i])
+	}
 	return b
 }
 

@@ -39,6 +39,8 @@ type MySQLBackupStatusApplyConfiguration struct {
 	// timeline identifies the history that the backup belongs to. It is status.ha.clusterUID of the cluster when
 	// the backup was requested. The backup fails if that data is replaced first.
 	Timeline *string `json:"timeline,omitempty"`
+	// donor is the instance that a full backup was taken from.
+	Donor *string `json:"donor,omitempty"`
 	// completedReplicas is the number of complete copies.
 	CompletedReplicas *int32 `json:"completedReplicas,omitempty"`
 	// labelSelector selects the pods of the backup (for /scale).
@@ -53,7 +55,7 @@ type MySQLBackupStatusApplyConfiguration struct {
 	RecoverableTo *metav1.Time `json:"recoverableTo,omitempty"`
 	// progress of the running attempt.
 	Progress *ProgressApplyConfiguration `json:"progress,omitempty"`
-	// conditions are Complete, and Expired once the data is no longer stored.
+	// conditions are Complete, Expired once the data is no longer stored, and Suspect if its donor has differed.
 	Conditions []applyconfigurationsmetav1.ConditionApplyConfiguration `json:"conditions,omitempty"`
 }
 
@@ -148,6 +150,14 @@ func (b *MySQLBackupStatusApplyConfiguration) WithVolumeSnapshot(value string) *
 // If called multiple times, the Timeline field is set to the value of the last call.
 func (b *MySQLBackupStatusApplyConfiguration) WithTimeline(value string) *MySQLBackupStatusApplyConfiguration {
 	b.Timeline = &value
+	return b
+}
+
+// WithDonor sets the Donor field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Donor field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithDonor(value string) *MySQLBackupStatusApplyConfiguration {
+	b.Donor = &value
 	return b
 }
 

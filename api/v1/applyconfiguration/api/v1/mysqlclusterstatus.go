@@ -42,6 +42,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Scaling *ScalingStatusApplyConfiguration `json:"scaling,omitempty"`
 	// autopilot is what the autopilot has applied, is doing and recommends. Do not edit it.
 	Autopilot *AutopilotStatusApplyConfiguration `json:"autopilot,omitempty"`
+	// verification is the result of comparing the replicas with the primary. Do not edit it.
+	Verification *VerificationStatusApplyConfiguration `json:"verification,omitempty"`
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	MySQL *MySQLStatusApplyConfiguration `json:"mysql,omitempty"`
 	// backup summarizes the backups and the recoverable range.
@@ -184,6 +186,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithScaling(value *ScalingStatusA
 // If called multiple times, the Autopilot field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithAutopilot(value *AutopilotStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.Autopilot = value
+	return b
+}
+
+// WithVerification sets the Verification field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Verification field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithVerification(value *VerificationStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Verification = value
 	return b
 }
 

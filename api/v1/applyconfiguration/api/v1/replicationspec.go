@@ -37,6 +37,9 @@ type ReplicationSpecApplyConfiguration struct {
 	// truncates them from the binlog or re-clones the instance. Manual leaves the instance unchanged for an administrator
 	// to inspect.
 	ErrantPolicy *apiv1.ErrantPolicy `json:"errantPolicy,omitempty"`
+	// verifyInterval is the time between the starts of two passes that compare the replicas with the primary in the
+	// background, up to 8760h. The default is 24h. With 0s, they are compared only on request.
+	VerifyInterval *metav1.Duration `json:"verifyInterval,omitempty"`
 }
 
 // ReplicationSpecApplyConfiguration constructs a declarative configuration of the ReplicationSpec type for use with
@@ -82,5 +85,13 @@ func (b *ReplicationSpecApplyConfiguration) WithMaxLag(value metav1.Duration) *R
 // If called multiple times, the ErrantPolicy field is set to the value of the last call.
 func (b *ReplicationSpecApplyConfiguration) WithErrantPolicy(value apiv1.ErrantPolicy) *ReplicationSpecApplyConfiguration {
 	b.ErrantPolicy = &value
+	return b
+}
+
+// WithVerifyInterval sets the VerifyInterval field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the VerifyInterval field is set to the value of the last call.
+func (b *ReplicationSpecApplyConfiguration) WithVerifyInterval(value metav1.Duration) *ReplicationSpecApplyConfiguration {
+	b.VerifyInterval = &value
 	return b
 }

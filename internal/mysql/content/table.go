@@ -36,14 +36,9 @@ func ReadRanges(ctx context.Context, db tables.Querier, name tables.Name, condit
 	if t.Table, err = tables.Describe(ctx, db, name); err != nil {
 		return t, err
 	}
-	const where = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
-	rows, err := tables.Query(ctx, db, "SELECT 0, TABLE_COLLATION FROM information_schema.TABLES"+where+
-		" UNION ALL SELECT ORDINAL_POSITION, COLLATION_NAME FROM information_schema.COLUMNS"+where+" ORDER BY 1",
-		name.Database, name.Table, name.Database, name.Table)
-	if err != nil {
+	if t.collations, err = readCollations(ctx, db, name); err != nil {
 		return t, err
 	}
-	t.collations = withoutAlias(fmt.Sprint(rows))
 	for condition := range conditions {
 		sum, err := tables.Copier{Progress: progress}.SumLive(ctx, db, t.Table, condition)
 		if err != nil {
@@ -52,6 +47,14 @@ func ReadRanges(ctx context.Context, db tables.Querier, name tables.Name, condit
 		t.Sum, t.Ranges = t.Sum.Add(sum), append(t.Ranges, sum)
 	}
 	return t, nil
+}
+
+func readCollations(ctx context.Context, db tables.Querier, name tables.Name) (string, error) {
+	const where = " WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?"
+	rows, err := tables.Query(ctx, db, "SELECT 0, TABLE_COLLATION FROM information_schema.TABLES"+where+
+		" UNION ALL SELECT ORDINAL_POSITION, COLLATION_NAME FROM information_schema.COLUMNS"+where+" ORDER BY 1",
+		name.Database, name.Table, name.Database, name.Table)
+	return withoutAlias(fmt.Sprint(rows)), err
 }
 
 // EqualRanges returns how many of the first ranges need not be compared again. A row event that moves a row into one of
@@ -94,19 +97,18 @@ func SameDefinition(a, b tables.Table) bool {
 }
 
 // SameForeignKeys compares the foreign keys of two tables.
-func SameForeignKeys(a, b tables.Table) bool {
+func SameForeignKeys(a, b tables.Table) bool { return slices.Equal(foreignKeys(a), foreignKeys(b)) }
+
+func foreignKeys(t tables.Table) (list []string) {
 	defaults := strings.NewReplacer(" ON DELETE RESTRICT", "", " ON DELETE NO ACTION", "", " ON UPDATE RESTRICT", "", " ON UPDATE NO ACTION", "")
-	keys := func(t tables.Table) (list []string) {
-		for _, key := range t.Definition.ForeignKeys {
-			statement := key.Add(t.Name)
-			_, columns, _ := strings.Cut(statement, "` FOREIGN KEY ")
-			// MySQL 8.0 and later correct the letter case of column names.
-			list = append(list, key.Name+key.Parent.String()+strings.ToLower(defaults.Replace(columns)))
-		}
-		slices.Sort(list)
-		return list
+	for _, key := range t.Definition.ForeignKeys {
+		statement := key.Add(t.Name)
+		_, columns, _ := strings.Cut(statement, "` FOREIGN KEY ")
+		// MySQL 8.0 and later correct the letter case of column names.
+		list = append(list, key.Name+key.Parent.String()+strings.ToLower(defaults.Replace(columns)))
 	}
-	return slices.Equal(keys(a), keys(b))
+	slices.Sort(list)
+	return list
 }
 
 // CreateAs returns the Portable statement for another name, without foreign keys.

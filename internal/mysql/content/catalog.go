@@ -9,11 +9,19 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/keelson-dev/mysql-operator/internal/follow/importer/outside"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 )
+
+// UserSchemas is the condition on the name of a user's database. Without the cast, MySQL 5.7 would ignore case.
+const UserSchemas = ` NOT IN (CAST('mysql' AS BINARY), 'sys', 'information_schema', 'performance_schema')`
+
+// IsDatabase returns the condition that a column has the name in a placeholder. In its lists of routines and events,
+// MySQL 5.7 ignores case and accents, and would add those of a database with a similar name.
+func IsDatabase(column string) string {
+	return "CAST(IF(@@lower_case_table_names = 1, LOWER(" + column + "), " + column + ") AS BINARY) = ?"
+}
 
 // The kinds of objects that are not routines or events.
 const (
@@ -21,6 +29,8 @@ const (
 	KindTable    = "TABLE"
 	KindView     = "VIEW"
 	KindTrigger  = "TRIGGER"
+	// KindAccount has the user in place of the database, and the host in place of the table.
+	KindAccount = "ACCOUNT"
 )
 
 // Key identifies an Object. The triggers of a table are one object with the table's name, because they have an order.
@@ -35,8 +45,11 @@ func (k Key) String() string {
 
 // Quoted returns the name for a statement.
 func (k Key) Quoted() string {
-	if k.Kind == KindDatabase {
+	switch k.Kind {
+	case KindDatabase:
 		return identifier.Quote(k.Name.Database)
+	case KindAccount:
+		return identifier.Quote(k.Name.Database) + "@" + identifier.Quote(k.Name.Table)
 	}
 	return k.Name.String()
 }
@@ -84,7 +97,7 @@ func (c Catalog) Index() map[Key]Object {
 // ReadCatalog takes no lock. The result is consistent only if no DDL runs meanwhile.
 func ReadCatalog(ctx context.Context, db *sql.DB) (c Catalog, _ error) {
 	databases, err := tables.Query(ctx, db, `SELECT SCHEMA_NAME, DEFAULT_COLLATION_NAME FROM information_schema.SCHEMATA
-		WHERE SCHEMA_NAME NOT LIKE '#mysql50#%' AND SCHEMA_NAME`+outside.UserSchemas)
+		WHERE SCHEMA_NAME NOT LIKE '#mysql50#%' AND SCHEMA_NAME`+UserSchemas)
 	for _, row := range databases {
 		tablesOf, errTables := readTables(ctx, db, row[0])
 		programs, errPrograms := readPrograms(ctx, db, row[0])
@@ -113,8 +126,8 @@ func readTables(ctx context.Context, db *sql.DB, database string) (c Catalog, _ 
 
 func readPrograms(ctx context.Context, db *sql.DB, database string) (c Catalog, _ error) {
 	for _, list := range []string{
-		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + outside.IsDatabase("ROUTINE_SCHEMA"),
-		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ` + outside.IsDatabase("EVENT_SCHEMA"),
+		`SELECT ROUTINE_TYPE, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ` + IsDatabase("ROUTINE_SCHEMA"),
+		`SELECT 'EVENT', EVENT_NAME FROM information_schema.EVENTS WHERE ` + IsDatabase("EVENT_SCHEMA"),
 		`SELECT 'VIEW', TABLE_NAME FROM information_schema.TABLES WHERE TABLE_TYPE = 'VIEW' AND TABLE_SCHEMA = ?`,
 	} {
 		programs, err := tables.ReadPrograms(ctx, db, database, list, database)

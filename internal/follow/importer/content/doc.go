@@ -1,5 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-
-// Package content reads the tables and the other definitions of a server, in a form that can be compared between
-// versions and created in the cluster.
-package content

@@ -1,0 +1,137 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package content
+
+import (
+	"cmp"
+	"context"
+	"crypto/sha256"
+	"database/sql"
+	"encoding/hex"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
+)
+
+// This file reads one object at a time, for a comparison between the running servers of a cluster.
+
+// Compare orders keys by their bytes, which does not depend on a server.
+func (k Key) Compare(other Key) int {
+	return cmp.Or(cmp.Compare(k.Name.Database, other.Name.Database), cmp.Compare(k.Name.Table, other.Name.Table), cmp.Compare(k.Kind, other.Kind))
+}
+
+// List returns the users' objects and all accounts. It opens no table.
+func List(ctx context.Context, db tables.Querier) (keys []Key, _ error) {
+	for _, query := range []string{
+		`SELECT 'DATABASE', SCHEMA_NAME, '' FROM information_schema.SCHEMATA WHERE SCHEMA_NAME` + UserSchemas,
+		`SELECT IF(TABLE_TYPE = 'VIEW', 'VIEW', 'TABLE'), TABLE_SCHEMA, TABLE_NAME FROM information_schema.TABLES WHERE TABLE_SCHEMA` + UserSchemas,
+		`SELECT DISTINCT 'TRIGGER', EVENT_OBJECT_SCHEMA, EVENT_OBJECT_TABLE FROM information_schema.TRIGGERS WHERE EVENT_OBJECT_SCHEMA` + UserSchemas,
+		`SELECT ROUTINE_TYPE, ROUTINE_SCHEMA, ROUTINE_NAME FROM information_schema.ROUTINES WHERE ROUTINE_SCHEMA` + UserSchemas,
+		`SELECT 'EVENT', EVENT_SCHEMA, EVENT_NAME FROM information_schema.EVENTS WHERE EVENT_SCHEMA` + UserSchemas,
+		`SELECT 'ACCOUNT', User, Host FROM mysql.user`,
+	} {
+		rows, err := tables.Query(ctx, db, query)
+		if err != nil {
+			return nil, fmt.Errorf("list the objects: %w", err)
+		}
+		for _, row := range rows {
+			keys = append(keys, Key{Kind: row[0], Name: tables.Name{Database: row[1], Table: row[2]}})
+		}
+	}
+	return keys, nil
+}
+
+// Found is an object on one server. The zero value means that it does not exist.
+type Found struct {
+	// Digest is equal for equal definitions.
+	Digest string
+	// Rows is set for an InnoDB table. Other engines have no snapshots, so reading them would block writers.
+	Rows *tables.Scanner
+}
+
+// Find reads the definition of an object. In a transaction, it keeps that of a table from changing.
+func Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
+	var text []string
+	switch k.Kind {
+	case KindTable:
+		text, found.Rows, err = findTable(ctx, conn, k.Name)
+	case KindDatabase:
+		text, err = tables.QueryRow(ctx, conn, "SHOW CREATE DATABASE "+k.Quoted())
+	case KindAccount:
+		text, err = findAccount(ctx, conn, k.Name.Database, k.Name.Table)
+	default:
+		text, err = findPrograms(ctx, conn, k)
+	}
+	const noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent = 1049, 1146, 1305, 1347, 1360, 1539
+	if err == nil && len(text) == 0 || tables.IsError(err, noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent) {
+		return Found{}, nil
+	}
+	digest := sha256.Sum256(fmt.Appendf(nil, "%q", text))
+	found.Digest = hex.EncodeToString(digest[:16])
+	return found, err
+}
+
+func findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text []string, _ *tables.Scanner, _ error) {
+	engines, err := tables.Query(ctx, conn, `SELECT ENGINE FROM information_schema.TABLES
+		WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA = ? AND TABLE_NAME = ?`, name.Database, name.Table)
+	if err != nil || len(engines) == 0 {
+		return nil, nil, err
+	}
+	if _, err := tables.Query(ctx, conn, "SELECT 1 FROM "+name.String()+" LIMIT 0"); err != nil { // takes the metadata lock
+		return nil, nil, err
+	}
+	rows, err := tables.NewScanner(ctx, conn, name)
+	if err != nil {
+		return nil, nil, err
+	}
+	collations, err := readCollations(ctx, conn, name)
+	text = slices.Concat(engines[0], normalTable(CreateAs(rows.Table, name), nil), foreignKeys(rows.Table), []string{collations})
+	if engines[0][0] != "InnoDB" {
+		rows = nil
+	}
+	return text, rows, err
+}
+
+// withoutEscapes gives a text and its escaped form the same value.
+var withoutEscapes = strings.NewReplacer(`\`, "", "\n", "n", "\r", "r", "\x00", "0")
+
+func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, err error) {
+	names := [][]string{{k.Kind, k.Name.Table}}
+	if k.Kind == KindTrigger {
+		if names, err = tables.Query(ctx, conn, tables.ListTriggers, k.Name.Database, k.Name.Table); err != nil || len(names) == 0 {
+			return nil, err
+		}
+	}
+	programs, err := tables.ReadProgramsIn(ctx, conn, k.Name.Database, names)
+	definition := Object{Key: k, Programs: programs}.Text()
+	if strings.Contains(definition, "NO_BACKSLASH_ESCAPES") { // each replica adds escapes to the COMMENT
+		definition = withoutEscapes.Replace(definition)
+	}
+	return []string{definition}, err
+}
+
+// findAccount omits the columns that say when and by whom an account was changed.
+func findAccount(ctx context.Context, conn *sql.Conn, user, host string) (text []string, _ error) {
+	for _, source := range [][3]string{
+		{"user", "User", "Host"}, {"global_grants", "USER", "HOST"}, {"db", "User", "Host"}, {"tables_priv", "User", "Host"},
+		{"columns_priv", "User", "Host"}, {"procs_priv", "User", "Host"}, {"proxies_priv", "User", "Host"},
+		{"role_edges", "TO_USER", "TO_HOST"}, {"default_roles", "USER", "HOST"},
+	} {
+		rows, err := resultset.Named(ctx, conn, fmt.Sprintf("SELECT * FROM mysql.%s WHERE %s = _utf8mb4 x'%x' AND %s = _utf8mb4 x'%x'",
+			source[0], source[1], user, source[2], host))
+		if err != nil || len(rows) == 0 && text == nil {
+			return nil, err
+		}
+		for _, row := range rows {
+			for _, column := range []string{"password_last_changed", "Timestamp", "Grantor"} {
+				delete(row, column)
+			}
+			text = append(text, fmt.Sprintf("%s %q", source[0], row))
+		}
+	}
+	slices.Sort(text)
+	return text, nil
+}

@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package tables
+
+import (
+	"bytes"
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+)
+
+// Buckets is the number of checksums of a table without a key.
+const Buckets = 1024
+
+// Scanner sums parts of a table, for a comparison with a server of the same version. Values are compared as that
+// version prints them, and large ones by a hash that the server computes.
+type Scanner struct {
+	// Table has no Limits and no size, and its Statement is Shown.
+	Table
+
+	db     Querier
+	key    key
+	format *rowFormat
+}
+
+// NewScanner reads only the table's definition. db is a session with the settings of OpenReader.
+func NewScanner(ctx context.Context, db Querier, name Name) (*Scanner, error) {
+	created, err := QueryRow(ctx, db, "SHOW CREATE TABLE "+name.String())
+	if err != nil {
+		return nil, err
+	}
+	s := &Scanner{Name: name, Shown: created[1], Statement: created[1], db: db}
+	if s.Definition, err = ParseDefinition(s.Statement, name.Database); err != nil {
+		return nil, err
+	}
+	if s.columns, err = readColumns(ctx, db, name, s.Shown); err != nil {
+		return nil, err
+	}
+	if s.key, err = readKey(ctx, db, s.Table); err != nil {
+		return nil, err
+	}
+	for i, c := range s.columns {
+		if c.long || c.isOpaque() {
+			s.columns[i].kind, s.columns[i].hashed = kindBytes, true
+		}
+	}
+	s.format, err = newRowFormat(ctx, db, s.Table)
+	return s, err
+}
+
+// HasKey reports whether the table can be divided into spans.
+func (s *Scanner) HasKey() bool { return s.key.index != "" }
+
+// Key is equal for two tables that give the same meaning to a Span.
+func (s *Scanner) Key() string { return s.key.signature() }
+
+// where returns what follows the table's name in a query for a span.
+func (s *Scanner) where(span Span) (string, error) {
+	condition, err := s.key.condition(span)
+	return " FORCE INDEX (" + s.key.index + ") WHERE " + condition, err
+}
+
+// BoundAfter returns the key that follows some rows of a span, or nil if there is none.
+func (s *Scanner) BoundAfter(ctx context.Context, span Span, rows int64) (bound Bound, _ error) {
+	where, err := s.where(span)
+	if err != nil {
+		return nil, err
+	}
+	list, order := s.key.selectBound()
+	query := fmt.Sprintf("SELECT %s FROM %s%s%s LIMIT %d, 1", list, s.Name, where, order, rows)
+	err = eachRow(ctx, s.db, query, nil, func(row []sql.RawBytes) error {
+		for _, value := range row {
+			bound = append(bound, bytes.Clone(value))
+		}
+		return nil
+	})
+	return bound, err
+}
+
+// Divide returns at most n consecutive spans of some rows each, from the beginning of a span. The last one ends where
+// that span does if it has no further rows.
+func (s *Scanner) Divide(ctx context.Context, span Span, n int, rows int64) (spans []Span, _ error) {
+	for range n {
+		next, err := s.BoundAfter(ctx, span, rows)
+		if err != nil {
+			return nil, err
+		}
+		if next == nil || slices.EqualFunc(next, span.From, bytes.Equal) { // many rows can share a shortened value
+			return append(spans, span), nil
+		}
+		spans, span.From = append(spans, Span{From: span.From, Before: next}), next
+	}
+	return spans, nil
+}
+
+// Sum returns the checksum of a span.
+func (s *Scanner) Sum(ctx context.Context, span Span) (sum Checksum, _ error) {
+	where, err := s.where(span)
+	if err != nil {
+		return sum, err
+	}
+	err = s.eachSum(ctx, where, func(row Checksum) { sum = sum.Add(row) })
+	return sum, err
+}
+
+// SumBuckets reads the whole table. A change of a row affects at most two of the checksums.
+func (s *Scanner) SumBuckets(ctx context.Context) ([]Checksum, error) {
+	sums := make([]Checksum, Buckets)
+	return sums, s.eachSum(ctx, " USE INDEX ()", func(row Checksum) {
+		bucket := &sums[row.Values[0]%Buckets]
+		*bucket = bucket.Add(row)
+	})
+}
+
+func (s *Scanner) eachSum(ctx context.Context, where string, visit func(Checksum)) error {
+	summed := newSummer(s.format)
+	return eachRow(ctx, s.db, s.format.selectAll()+where, nil, func(row []sql.RawBytes) error {
+		visit(summed.of(row))
+		return nil
+	})
+}
+
+// Lock returns a statement that keeps the rows of a span as they are until its transaction ends. It waits for no row,
+// so it causes no deadlock.
+func (s *Scanner) Lock(span Span) (string, error) {
+	where, err := s.where(span)
+	mode := "SHARE"
+	if s.key.index != identifier.Quote("PRIMARY") {
+		mode = "UPDATE" // a shared lock through a secondary index leaves the rows themselves unlocked
+	}
+	return "SELECT COUNT(*) FROM " + s.Name.String() + where + " FOR " + mode + " NOWAIT", err
+}
