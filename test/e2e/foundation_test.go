@@ -48,6 +48,7 @@ func TestCoreThreeInstances(t *testing.T) {
 			t.Errorf("a write to a replica = %v, want that it is read-only", err)
 		}
 	})
+	install(t, c).shows(t, []string{"Every replica has the primary's"}, "verify") // no pass is left to change the status
 	becomes(t, c, time.Minute, replicasEqual)
 	expectNoWarnings(t, c)
 	t.Run("a reconcile of a steady cluster writes nothing, and an operator restart restarts nothing", func(t *testing.T) {

@@ -60,7 +60,6 @@ func awaitRepair(t *testing.T, c *mysqlv1.MySQLCluster, replica string) {
 
 func differenceIsRepaired(t *testing.T, c *mysqlv1.MySQLCluster) {
 	kubectl, replica := install(t, c), aReplica(c)
-	kubectl.shows(t, []string{"Every replica has the primary's"}, "verify")
 	plant(t, c, replica, "UPDATE app.t SET v = 'other' WHERE id = 101")
 	kubectl.finds(t, replica, "t")
 	awaitRepair(t, c, replica)

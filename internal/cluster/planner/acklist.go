@@ -45,7 +45,7 @@ func (c *convergence) withoutReplaced(list []Member) []Member {
 // in-sync set, or a replica that is already close.
 func (c *convergence) mayReplicate(i Instance) bool {
 	r, live := i.live()
-	if !live || broken(i) || i.errant() || c.v.isReplaced(i) {
+	if !live || c.v.needsClone(i) || i.errant() {
 		return false
 	}
 	if slices.Contains(c.v.HA.InSync, i.member()) {

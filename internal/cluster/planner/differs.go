@@ -30,6 +30,9 @@ func (v View) isReplaced(i Instance) bool {
 	return i.incarnation() != "" && i.member() == v.HA.Reprovision
 }
 
+// needsClone reports whether an instance will not replicate with its current data.
+func (v View) needsClone(i Instance) bool { return broken(i) || v.isReplaced(i) }
+
 // withholds reports whether a switchover would make differing rows the truth without need, and without being asked to.
 func (v View) withholds(i Instance) bool {
 	p, r, _ := v.primary()

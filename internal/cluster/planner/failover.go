@@ -135,7 +135,7 @@ func couldReplicate(v View, primary, i Instance) bool {
 		// The extra transactions of a former primary can be rewound while mysqld is not running.
 		return !v.keeps(i) && r.CannotRewind == ""
 	}
-	return r.State == StateRunning && !broken(i) && !v.isReplaced(i) && primary.held().Contains(i.held())
+	return r.State == StateRunning && !v.needsClone(i) && primary.held().Contains(i.held())
 }
 
 // canCatchUp reports whether an instance lacks nothing that a new primary has purged, and is close to it or cannot

@@ -197,7 +197,7 @@ func holdsBarrier(v View, primary Report, i Instance) bool {
 	if !live || !running || !ok || !m.Acking || !v.orderedToReplicate(m) || !s.ReplicaStatus || !s.ReceiverConnected {
 		return false
 	}
-	if !r.runningIntact() || broken(i) || i.errant() || v.isReplaced(i) {
+	if !r.runningIntact() || v.needsClone(i) || i.errant() {
 		return false
 	}
 	return receivedBarrier(primary, i)

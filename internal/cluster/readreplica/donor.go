@@ -50,14 +50,8 @@ func (v View) assignDonor(decisions []Decision) {
 // donor only for a repair of rows, if no replica could be, or if -ro would lose its last endpoint, because a donor
 // serves no reads. A replica that is merely busy is waited for. It returns "" if there is no donor.
 func (v View) donor(recipient Replica, decisions []Decision) string {
-	var replicas []Member
-	for _, d := range decisions {
-		if r := v.replica(d.Name); d.State == mysqlv1.ReadReplicaServing && r.Report != nil && r.Stored.State != mysqlv1.ReadReplicaUpdating {
-			replicas = append(replicas, Member{Name: r.Name, Version: r.Report.Server, MayDonate: r.Report.MayDonate, SpaceLow: r.Report.SpaceLow})
-		}
-	}
 	incompatible := func(m Member) bool { return m.Version.CloneGroup() != recipient.Report.Server.CloneGroup() }
-	replicas = append(replicas, v.Members...)
+	replicas := append(v.servingReplicas(decisions), v.Members...)
 	lastEndpoint := len(replicas) == 1 && replicas[0].MayDonate
 	candidates := slices.DeleteFunc(slices.DeleteFunc(replicas, incompatible), func(m Member) bool { return m.SpaceLow })
 	if (len(candidates) == 0 || lastEndpoint || recipient.Report.Repair) && !incompatible(v.Primary) {
@@ -69,4 +63,13 @@ func (v View) donor(recipient Replica, decisions []Decision) string {
 		}
 	}
 	return ""
+}
+
+func (v View) servingReplicas(decisions []Decision) (replicas []Member) {
+	for _, d := range decisions {
+		if r := v.replica(d.Name); d.State == mysqlv1.ReadReplicaServing && r.Report != nil && r.Stored.State != mysqlv1.ReadReplicaUpdating {
+			replicas = append(replicas, Member{Name: r.Name, Version: r.Report.Server, MayDonate: r.Report.MayDonate, SpaceLow: r.Report.SpaceLow})
+		}
+	}
+	return replicas
 }

@@ -19,7 +19,7 @@ func TestBackupsOfAReplicaAreSuspectFromItsLastCleanPassToItsRepair(t *testing.T
 	for name, test := range map[string]struct {
 		difference mysqlv1.ReplicaDifference
 		donor      string
-		hours      time.Duration
+		hours      int
 		want       bool
 	}{
 		"before the clean pass":     {repaired, "shop-1", 6, false},
@@ -30,7 +30,7 @@ func TestBackupsOfAReplicaAreSuspectFromItsLastCleanPassToItsRepair(t *testing.T
 		"never clean, not repaired": {mysqlv1.ReplicaDifference{Name: "shop-1"}, "shop-1", 100, true},
 		"the standby":               {mysqlv1.ReplicaDifference{Name: naming.StandbySite}, "", 3, false},
 	} {
-		b := finished(mysqlv1.OperationCompleted, test.hours*time.Hour)
+		b := finished(mysqlv1.OperationCompleted, time.Duration(test.hours)*time.Hour)
 		if b.Status.Donor = test.donor; mayHold(b, test.difference) != test.want {
 			t.Errorf("%s: want %t", name, test.want)
 		}

@@ -116,10 +116,25 @@ func (r *Reconciler) run(ctx context.Context, v view) (time.Duration, error) {
 		return requestInterval, r.Instances.DirectVerification(ctx, key, order)
 	}
 	d := decide(v)
+	return v.nextCheck(d), r.store(ctx, v, d)
+}
+
+func (v view) nextCheck(d decision) time.Duration {
+	switch {
+	case v.primary.GetVerification() == nil || !v.applies():
+	case v.request().ID != "":
+		return requestInterval
+	case d.condition != nil && d.condition.Status != metav1.ConditionTrue:
+		return openInterval
+	}
+	return checkInterval
+}
+
+func (r *Reconciler) store(ctx context.Context, v view, d decision) error {
 	updated := v.cluster.DeepCopy()
 	updated.Status.Verification = d.status
 	if err := kube.StoreStatus(ctx, r.Client, naming.OwnerVerification, v.cluster, updated); err != nil {
-		return 0, err
+		return err
 	}
 	r.Events.Publish(updated, d.events)
 	stored := meta.FindStatusCondition(updated.Status.Conditions, string(mysqlv1.ConditionReplicasVerified))
@@ -127,13 +142,5 @@ func (r *Reconciler) run(ctx context.Context, v view) (time.Duration, error) {
 	if d.condition != nil {
 		next = meta.FindStatusCondition(kube.SetCondition(updated.Status.Conditions, *d.condition, updated.Generation, v.now), string(d.condition.Type))
 	}
-	err := kube.StatusReport{Client: r.Client, Owner: naming.OwnerVerification}.WriteCondition(ctx, updated, stored, next)
-	switch {
-	case report == nil || !v.applies():
-	case order.GetRequest() != "":
-		return requestInterval, err
-	case next != nil && next.Status != metav1.ConditionTrue:
-		return openInterval, err
-	}
-	return checkInterval, err
+	return kube.StatusReport{Client: r.Client, Owner: naming.OwnerVerification}.WriteCondition(ctx, updated, stored, next)
 }

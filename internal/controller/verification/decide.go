@@ -124,19 +124,8 @@ func (v view) addDifferences(status *mysqlv1.VerificationStatus) (list []events.
 			at = len(status.Differences)
 			status.Differences = append(status.Differences, mysqlv1.ReplicaDifference{MemberStatus: memberOf(r), CleanTime: timeOf(r.GetCleanAt())})
 		}
-		d := &status.Differences[at]
-		var objects, added []string
-		for _, object := range r.GetDifferences() {
-			if objects = append(objects, kube.Truncate(object, maxText)); !slices.Contains(d.Objects, objects[len(objects)-1]) {
-				added = append(added, object)
-			}
-		}
-		// An acceptance does not cover what is found later, nor the data of another primary.
-		if d.Objects = objects; len(added) > 0 || d.RepairFrom != v.ha.Primary || !d.Accepted && v.obstacle(r) != "" {
-			d.RepairFrom, d.Accepted = "", false
-		}
-		if len(added) > 0 {
-			list = append(list, events.ReplicaDiffers(d.Name, strings.Join(added, "; ")))
+		if added := v.update(&status.Differences[at], r); len(added) > 0 {
+			list = append(list, events.ReplicaDiffers(memberOf(r).Name, strings.Join(added, "; ")))
 		}
 	}
 	for excess := len(status.Differences) - maxDifferences; excess > 0; excess-- { // a cluster has fewer instances
@@ -144,6 +133,21 @@ func (v view) addDifferences(status *mysqlv1.VerificationStatus) (list []events.
 		status.Differences = slices.Delete(status.Differences, oldest, oldest+1)
 	}
 	return list
+}
+
+// update returns the objects that are new.
+func (v view) update(d *mysqlv1.ReplicaDifference, r *wire.ReplicaVerification) (added []string) {
+	var objects []string
+	for _, object := range r.GetDifferences() {
+		if objects = append(objects, kube.Truncate(object, maxText)); !slices.Contains(d.Objects, objects[len(objects)-1]) {
+			added = append(added, object)
+		}
+	}
+	// An acceptance does not cover what is found later, nor the data of another primary.
+	if d.Objects = objects; len(added) > 0 || d.RepairFrom != v.ha.Primary || !d.Accepted && v.obstacle(r) != "" {
+		d.RepairFrom, d.Accepted = "", false
+	}
+	return added
 }
 
 // isKept reports whether an instance of this cluster differs, and its repair is undecided.

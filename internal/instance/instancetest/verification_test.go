@@ -36,8 +36,8 @@ func newVerifier(w *world) *verifier {
 	return &verifier{world: w}
 }
 
-// direct sends an order, which may have a request, and returns its ID.
-func (v *verifier) direct(order *wire.VerificationOrder) string {
+// direct sends an order, which may have a request.
+func (v *verifier) direct(order *wire.VerificationOrder) {
 	v.t.Helper()
 	v.orders++
 	order.Id, order.Epoch, order.IntervalSeconds = strconv.Itoa(v.orders), v.ha.epoch, int64(v.interval.Seconds())
@@ -45,7 +45,6 @@ func (v *verifier) direct(order *wire.VerificationOrder) string {
 		order.Instances = append(order.Instances, &wire.Member{Name: name, Incarnation: v.ha.incarnations[name]})
 	}
 	v.must(v.pool.DirectVerification(v.t.Context(), v.instances[v.ha.primary].key(), order))
-	return order.GetId()
 }
 
 func (v *verifier) awaitReport(what string, cond func(*wire.VerificationReport) bool) *wire.VerificationReport {
@@ -127,7 +126,7 @@ func (w *world) keepWriting(statements ...string) (stop func() time.Duration) {
 			var err error
 			for n := 1; err == nil && ctx.Err() == nil; n++ {
 				began := time.Now()
-				_, err = db.ExecContext(w.t.Context(), statement)
+				_, err = db.ExecContext(context.WithoutCancel(ctx), statement)
 				if longest[i] = max(longest[i], time.Since(began)); err == nil && n%burst == 0 {
 					err = awaitApplied(ctx, db, servers)
 				}
@@ -260,7 +259,7 @@ func definitionsAndAccounts(v *verifier) {
 func hotRows(v *verifier) {
 	v.fillTable("hot", "(id INT PRIMARY KEY AUTO_INCREMENT, n INT)", "i, 0", 3000)
 	v.fillTable("heap", "(id INT, n INT)", "i, 0", 50)
-	v.fillTable("pair", "(z INT NOT NULL UNIQUE, a INT NOT NULL UNIQUE, n INT)", "i, i, 0", 50)
+	v.fillTable("pair", "(z INT NOT NULL UNIQUE, a INT NOT NULL UNIQUE, n INT)", "i, -i, 0", 50)
 	stop := v.keepWriting("UPDATE pair SET n = n + 1 WHERE z = 7", "UPDATE hot SET n = n + 1 WHERE id = 7", "UPDATE hot SET n = 1 - n WHERE id = 1500",
 		"INSERT INTO hot (n) VALUES (0)", "UPDATE heap SET n = 1 - n WHERE id = 1", "CREATE TABLE IF NOT EXISTS brief (id INT PRIMARY KEY)", "DROP TABLE IF EXISTS brief")
 	for range 2 {

@@ -81,13 +81,20 @@ type result struct {
 	err error
 }
 
-// attempt reads on the primary and on replicas at once. It reports whether a lock, which may be nil, has lasted until
-// all snapshots were open. An error is the primary's.
-func (c *comparison) attempt(ctx context.Context, r request, replicas []reader, h *held) (own reading, theirs []result, lasted bool, _ error) {
+// round is the readings of one request.
+type round struct {
+	own    reading
+	theirs []result
+	// held is the lock that has lasted until all snapshots were open.
+	held lock
+}
+
+// attempt reads on the primary and on replicas at once. h may be nil. An error is the primary's.
+func (c *comparison) attempt(ctx context.Context, r request, replicas []reader, h *held) (out round, _ error) {
 	if h != nil {
 		r.Position = h.position
 	} else if executed, _, err := c.own.positions(ctx); err != nil {
-		return own, nil, false, err
+		return out, err
 	} else {
 		r.Position = executed.String()
 	}
@@ -105,7 +112,9 @@ func (c *comparison) attempt(ctx context.Context, r request, replicas []reader, 
 	if h != nil {
 		pinned := make(chan struct{})
 		reading.Go(func() { pinning.Wait(); close(pinned) })
-		lasted = h.keepUntil(ctx, pinned)
+		if h.keepUntil(ctx, pinned) {
+			out.held = h.lock
+		}
 	}
 	reading.Wait()
 	c.waited += time.Duration(slices.MaxFunc(results, func(a, b result) int { return cmp.Compare(a.Waited, b.Waited) }).Waited)
@@ -114,7 +123,8 @@ func (c *comparison) attempt(ctx context.Context, r request, replicas []reader, 
 	if last.err == nil && last.Key != r.Key {
 		last.err = errRedefined
 	}
-	return last.reading, results[:len(replicas)], lasted, last.err
+	out.own, out.theirs = last.reading, results[:len(replicas)]
+	return out, last.err
 }
 
 // recoverInto keeps a panic from terminating the manager, and mysqld with it.
@@ -140,33 +150,30 @@ func (c *comparison) settle(ctx context.Context, replica reader, own reading, th
 		if !s.definition && len(s.parts) == 0 {
 			return equal, nil
 		}
-		var err error
-		if own, theirs, held, err = c.repeat(ctx, replica, s); err != nil {
+		again, err := c.repeat(ctx, replica, s)
+		if err != nil {
 			return unsettled, err
 		}
+		own, theirs, held = again.own, again.theirs[0], again.held
 	}
 	return unsettled, theirs.err
 }
 
-func (c *comparison) repeat(ctx context.Context, replica reader, s *search) (own reading, _ result, chosen lock, err error) {
+func (c *comparison) repeat(ctx context.Context, replica reader, s *search) (round, error) {
 	if err := c.own.yielding(ctx, c.request.Object.Name, func(ctx context.Context) error { return c.divide(ctx, s) }); err != nil {
-		return own, result{}, noLock, err
+		return round{}, err
 	}
 	var h *held
-	if chosen = s.chooseLock(); chosen != noLock {
+	if chosen := s.chooseLock(); chosen != noLock {
 		statement, err := c.lockStatement(chosen, s)
 		if err != nil {
-			return own, result{}, noLock, err
+			return round{}, err
 		}
-		h = c.acquire(ctx, statement)
+		h = c.acquire(ctx, chosen, statement)
 	}
 	r := c.request
 	r.Spans = s.spans()
-	own, theirs, lasted, err := c.attempt(ctx, r, []reader{replica}, h)
-	if err != nil {
-		return own, result{}, noLock, err
-	}
-	return own, theirs[0], map[bool]lock{true: chosen}[lasted], nil
+	return c.attempt(ctx, r, []reader{replica}, h)
 }
 
 func (c *comparison) lockStatement(l lock, s *search) (string, error) {

@@ -3,6 +3,7 @@
 package verification
 
 import (
+	"maps"
 	"strconv"
 	"strings"
 	"testing"
@@ -57,10 +58,7 @@ func (m *model) promote(name string) {
 // clone replaces or adds an instance with a copy of the primary.
 func (m *model) clone(name string) {
 	m.now = m.now.Add(time.Second)
-	m.data[name] = map[string]int{}
-	for key, value := range m.data[m.ledger.Primary.Name] {
-		m.data[name][key] = value
-	}
+	m.data[name] = maps.Clone(m.data[m.ledger.Primary.Name])
 	members := []member{{name, m.now.String()}}
 	for _, other := range m.members {
 		if other.Name != name {
@@ -299,7 +297,7 @@ func TestBackgroundTakesAFiftiethOfTheTime(t *testing.T) {
 
 func TestUnequalSumsAreADifferenceOnlyAtOnePosition(t *testing.T) {
 	one, two := tables.Checksum{Rows: 1, Values: [2]uint64{1}}, tables.Checksum{Rows: 1, Values: [2]uint64{2}}
-	sums := func(exact bool, sums ...tables.Checksum) reading { return reading{Sums: sums, Exact: exact} } //nolint:revive // data
+	sums := func(exact bool, sums ...tables.Checksum) reading { return reading{Sums: sums, Exact: exact} }
 	for name, c := range map[string]struct {
 		own, theirs reading
 		held        lock

@@ -22,12 +22,13 @@ const (
 type held struct {
 	*session
 
+	lock lock
 	// position contains every transaction that has changed what is locked.
 	position string
 }
 
 // acquire returns nil if the lock is not available at once.
-func (p Pools) acquire(ctx context.Context, statement string) *held {
+func (p Pools) acquire(ctx context.Context, l lock, statement string) *held {
 	opening, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	s, err := p.open(opening, p.Locking)
@@ -36,7 +37,7 @@ func (p Pools) acquire(ctx context.Context, statement string) *held {
 	}
 	locking, cancel := context.WithTimeout(ctx, acquireTimeout)
 	defer cancel()
-	h := &held{session: s}
+	h := &held{session: s, lock: l}
 	if _, err = s.ExecContext(locking, `START TRANSACTION`); err == nil {
 		_, err = tables.Query(locking, s, statement)
 	}

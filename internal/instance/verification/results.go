@@ -97,30 +97,39 @@ func (l *ledger) enterFinding(r *record, s *scan, f finding) {
 	if s.Pace == requested && f.Verdict.Kind == unsettled {
 		l.Incomplete = cmp.Or(l.Incomplete, f.String())
 	}
-	old, differences := r.finding(f.Object), r.differences()
-	switch {
-	case old != nil && (old.Verdict.Kind == f.Verdict.Kind || !f.Verdict.isDifference()):
-		old.Checked = f.Checked
-	case old != nil && (old.Verdict.isDifference() || differences < maxFindings):
-		f.Inherited = old.Inherited
-		*old = f
-	case !f.Verdict.isDifference() && len(r.Findings)-differences >= maxFindings:
+	entered := r.add(f)
+	if f.Verdict.isDifference() || !entered {
 		r.Flawed = f.Checked
-	case f.Verdict.isDifference() && differences >= maxFindings:
-		l.abandon(r, "too many of its objects differ")
-		r.end(scope{})
-		if r.Passed = (time.Time{}); old != nil {
-			old.Checked = f.Checked
-		}
-	default:
-		r.Findings = append(r.Findings, f)
 	}
-	if f.Verdict.isDifference() {
-		r.Flawed = f.Checked
+	if f.Verdict.isDifference() && !entered {
+		l.abandon(r, "too many of its objects differ")
+		r.Passed = time.Time{}
+		r.end(scope{})
 	}
 	// A scan of the object that is already past this place must not withdraw the finding.
 	r.end(scope{Object: f.Object})
 	r.end(scope{Object: f.Object, Newest: true})
+}
+
+// add reports whether the record has room for a finding. A failure does not replace a difference.
+func (r *record) add(f finding) bool {
+	old, alike := r.finding(f.Object), r.differences()
+	if !f.Verdict.isDifference() {
+		alike = len(r.Findings) - alike
+	}
+	if old != nil {
+		old.Checked, f.Inherited = f.Checked, old.Inherited
+	}
+	switch {
+	case old != nil && (old.Verdict.Kind == f.Verdict.Kind || !f.Verdict.isDifference()):
+	case alike >= maxFindings && (old == nil || !old.Verdict.isDifference()):
+		return false
+	case old != nil:
+		*old = f
+	default:
+		r.Findings = append(r.Findings, f)
+	}
+	return true
 }
 
 // enterEqual ends the scan of an object that equals the primary's in all parts.

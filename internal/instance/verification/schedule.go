@@ -41,7 +41,7 @@ const (
 
 // period returns the time from the start of some work to that of the next.
 func (p pace) period(work time.Duration) time.Duration {
-	return work * [paces]time.Duration{1, 5, 50, 50}[p]
+	return work * time.Duration([paces]int{1, 5, 50, 50}[p])
 }
 
 // budget holds the time of each pace's next step.

@@ -78,6 +78,8 @@ const (
 	spanLock
 )
 
+func (l lock) covers(part int) bool { return l == tableLock || l == spanLock && part == 0 }
+
 // absorb returns unsettled while something remains. held is the lock that has lasted until both snapshots were open.
 func (s *search) absorb(own, theirs reading, held lock) kind {
 	s.attempts++
@@ -88,7 +90,7 @@ func (s *search) absorb(own, theirs reading, held lock) kind {
 		return definitionKind(own, theirs)
 	}
 	if len(own.Sums) == len(theirs.Sums) {
-		if found := s.absorbSums(own.Sums, theirs.Sums, func(i int) bool { return exact || held == tableLock || held == spanLock && i == 0 }); found != equal {
+		if found := s.absorbSums(own.Sums, theirs.Sums, func(i int) bool { return exact || held.covers(i) }); found != equal {
 			return found
 		}
 	}

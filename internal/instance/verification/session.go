@@ -57,12 +57,13 @@ type session struct {
 	guard      *sql.DB
 }
 
-// sessionSetup keeps the values of keys out of the slow query log, and the statements out of the users' statistics.
-var sessionSetup = []string{
-	`UPDATE performance_schema.threads SET INSTRUMENTED = 'NO', HISTORY = 'NO' WHERE THREAD_ID = PS_CURRENT_THREAD_ID()`,
-	`SET SESSION long_query_time = 31536000, min_examined_row_limit = 18446744073709551615,
-		transaction_isolation = 'REPEATABLE-READ', wait_timeout = 3600`,
-}
+const (
+	// uninstrument keeps the statements out of the users' statistics.
+	uninstrument = `UPDATE performance_schema.threads SET INSTRUMENTED = 'NO', HISTORY = 'NO' WHERE THREAD_ID = PS_CURRENT_THREAD_ID()`
+	// sessionSettings keeps the values of keys out of the slow query log.
+	sessionSettings = `SET SESSION long_query_time = 31536000, min_examined_row_limit = 18446744073709551615,
+		transaction_isolation = 'REPEATABLE-READ', wait_timeout = 3600`
+)
 
 func (p Pools) open(ctx context.Context, pool func() *sql.DB) (_ *session, err error) {
 	db, s := pool(), &session{guard: p.Guarding()}
@@ -75,7 +76,7 @@ func (p Pools) open(ctx context.Context, pool func() *sql.DB) (_ *session, err e
 		return nil, unavailableError("its mysqld accepts no connection")
 	}
 	if err = tables.PrepareReader(ctx, s.Conn); err == nil {
-		err = tables.Exec(ctx, s, sessionSetup...)
+		err = tables.Exec(ctx, s, uninstrument, sessionSettings)
 	}
 	if err == nil {
 		err = s.QueryRowContext(ctx, `SELECT CONNECTION_ID(), PS_CURRENT_THREAD_ID()`).Scan(&s.id, &s.thread)

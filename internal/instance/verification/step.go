@@ -160,26 +160,32 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 	}
 	worked := func() time.Duration { return time.Since(began) - c.waited }
 	planned, err := c.plan(ctx, t.At)
-	var own reading
-	var theirs []result
+	var read round
 	if err == nil {
-		own, theirs, _, err = c.attempt(ctx, c.request, sessions, nil)
+		read, err = c.attempt(ctx, c.request, sessions, nil)
 	}
 	first := worked()
 	planned.total, planned.next.SpanRows = t.Total, resize(planned.next.SpanRows, first, t.Pace)
-	for _, sum := range own.Sums {
+	for _, sum := range read.own.Sums {
 		planned.rows += sum.Rows
 	}
 	for i, r := range t.replicas {
 		found, failure, limit := unsettled, err, worked()+3*first+retryTime
 		if err == nil {
-			found, failure = c.settle(ctx, sessions[i], own, theirs[i], func() bool { return worked() < limit })
+			found, failure = c.settle(ctx, sessions[i], read.own, read.theirs[i], func() bool { return worked() < limit })
 		}
 		if ctx.Err() == nil {
 			l.enter(r, t, planned, found, failure)
 		}
 	}
-	if t.Pace == requested && t.scope != (scope{}) && err == nil && !c.exists && l.order.Load().GetTable() != "" {
+	if err == nil && !c.exists {
+		l.noteMissing(t)
+	}
+}
+
+// noteMissing fails a request for a table that no instance has.
+func (l *leader) noteMissing(t *task) {
+	if t.Pace == requested && t.scope != (scope{}) && l.order.Load().GetTable() != "" {
 		l.ledger.Incomplete = t.Object.String() + " does not exist"
 	}
 }

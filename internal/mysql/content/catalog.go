@@ -35,8 +35,8 @@ const (
 
 // Key identifies an Object. The triggers of a table are one object with the table's name, because they have an order.
 type Key struct {
-	Kind string
-	Name tables.Name
+	Kind string      `json:"kind"`
+	Name tables.Name `json:"name"`
 }
 
 func (k Key) String() string {

@@ -96,7 +96,9 @@ func findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text []st
 }
 
 // withoutEscapes gives a text and its escaped form the same value.
-var withoutEscapes = strings.NewReplacer(`\`, "", "\n", "n", "\r", "r", "\x00", "0")
+func withoutEscapes(text string) string {
+	return strings.NewReplacer(`\`, "", "\n", "n", "\r", "r", "\x00", "0").Replace(text)
+}
 
 func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, err error) {
 	names := [][]string{{k.Kind, k.Name.Table}}
@@ -108,7 +110,7 @@ func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, er
 	programs, err := tables.ReadProgramsIn(ctx, conn, k.Name.Database, names)
 	definition := Object{Key: k, Programs: programs}.Text()
 	if strings.Contains(definition, "NO_BACKSLASH_ESCAPES") { // each replica adds escapes to the COMMENT
-		definition = withoutEscapes.Replace(definition)
+		definition = withoutEscapes(definition)
 	}
 	return []string{definition}, err
 }
@@ -116,9 +118,15 @@ func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, er
 // findAccount omits the columns that say when and by whom an account was changed.
 func findAccount(ctx context.Context, conn *sql.Conn, user, host string) (text []string, _ error) {
 	for _, source := range [][3]string{
-		{"user", "User", "Host"}, {"global_grants", "USER", "HOST"}, {"db", "User", "Host"}, {"tables_priv", "User", "Host"},
-		{"columns_priv", "User", "Host"}, {"procs_priv", "User", "Host"}, {"proxies_priv", "User", "Host"},
-		{"role_edges", "TO_USER", "TO_HOST"}, {"default_roles", "USER", "HOST"},
+		{"user", "User", "Host"},
+		{"global_grants", "USER", "HOST"},
+		{"db", "User", "Host"},
+		{"tables_priv", "User", "Host"},
+		{"columns_priv", "User", "Host"},
+		{"procs_priv", "User", "Host"},
+		{"proxies_priv", "User", "Host"},
+		{"role_edges", "TO_USER", "TO_HOST"},
+		{"default_roles", "USER", "HOST"},
 	} {
 		rows, err := resultset.Named(ctx, conn, fmt.Sprintf("SELECT * FROM mysql.%s WHERE %s = _utf8mb4 x'%x' AND %s = _utf8mb4 x'%x'",
 			source[0], source[1], user, source[2], host))

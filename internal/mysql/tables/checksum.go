@@ -13,11 +13,11 @@ import (
 
 // Checksum identifies the rows of a table, in any order.
 type Checksum struct {
-	Rows int64
+	Rows int64 `json:"rows"`
 	// Values covers the columns that are copied.
-	Values [2]uint64
+	Values [2]uint64 `json:"values"`
 	// Generated covers the stored generated columns, which the target computes again.
-	Generated [2]uint64
+	Generated [2]uint64 `json:"generated"`
 }
 
 // SameValues reports whether two tables have the same rows, apart from generated columns.

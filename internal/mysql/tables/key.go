@@ -90,11 +90,11 @@ func (c column) isOpaque() bool {
 
 // signature is equal for two keys that give the same meaning to a Bound.
 func (k key) signature() string {
-	text := "key"
+	text := []byte("key")
 	for _, p := range k.parts {
-		text += fmt.Sprintf(" %s %s %s %t", p.name, p.columnType, p.charset, p.down)
+		text = fmt.Appendf(text, " %s %s %s %t", p.name, p.columnType, p.charset, p.down)
 	}
-	return text
+	return string(text)
 }
 
 // selectBound returns the list and the ORDER BY clause of a query for a Bound.

@@ -16,7 +16,10 @@ import (
 )
 
 // Name is the name of a table.
-type Name struct{ Database, Table string }
+type Name struct {
+	Database string `json:"database"`
+	Table    string `json:"table"`
+}
 
 // String returns the name for a statement or a message.
 func (n Name) String() string { return identifier.Quote(n.Database, n.Table) }
