@@ -86,7 +86,7 @@ func servedBy(t *testing.T, c *mysqlv1.MySQLCluster, service string, want ...str
 				got = append(got, endpoint.TargetRef.Name)
 			}
 		}
-		if slices.Sort(got); !slices.Equal(got, want) {
+		if slices.Sort(got); !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 			return errors.Join(err, fmt.Errorf("%s leads to %v, want %v", service, got, want))
 		}
 		return err
