@@ -90,6 +90,9 @@ func createRows() map[string]row {
 		"a maxLag of nothing": {
 			func(s *spec) { s.Replication.MaxLag = duration(0) }, "spec.replication.maxLag", messageMaxLag,
 		},
+		"a verifyInterval of years": {
+			func(s *spec) { s.Replication.VerifyInterval = duration(8761 * time.Hour) }, "spec.replication.verifyInterval", messageVerifyInterval,
+		},
 		"a maxLag of days": {
 			func(s *spec) { s.Replication.MaxLag = duration(24*time.Hour + 1) }, "spec.replication.maxLag", messageMaxLag,
 		},
