@@ -70,7 +70,7 @@ func (k *Keeper) makeRoom(ctx context.Context, db Querier, r Request) (need int6
 	if _, possible := m.plan(need); forRecipient != nil && possible {
 		return 0, forRecipient
 	}
-	d := donor{db: db, container: k.cgroup, resize: func(pool int64) error {
+	d := donor{db: db, container: k.cgroup, resize: func(_, pool int64) error {
 		k.reserve(pool)
 		return nil
 	}}
@@ -93,7 +93,10 @@ func PrepareRestore(ctx context.Context, db *sql.DB, job cgroup.Dir, instanceLim
 	if job.MemoryLimit() == 0 {
 		return forRecipient
 	}
-	d := donor{db: db, container: job, resize: func(pool int64) error {
+	d := donor{db: db, container: job, resize: func(current, pool int64) error {
+		if pool == current { // InnoDB would report a resize again
+			return nil
+		}
 		if _, err := db.ExecContext(ctx, fmt.Sprintf("SET GLOBAL innodb_buffer_pool_size = %d", pool)); err != nil {
 			return fmt.Errorf("shrink the buffer pool: %w", err)
 		}
@@ -107,7 +110,7 @@ type donor struct {
 	db        Querier
 	container cgroup.Dir
 	// resize requests a size of the buffer pool, and does not wait for it.
-	resize func(pool int64) error
+	resize func(current, pool int64) error
 }
 
 func (d donor) shrinkPool(ctx context.Context, r Request, tables, need int64) error {
@@ -123,7 +126,7 @@ func (d donor) shrinkPool(ctx context.Context, r Request, tables, need int64) er
 		if !possible {
 			return m.shortage(r, tables, need)
 		}
-		if err := d.resize(pool); err != nil || pool == m.pool {
+		if err := d.resize(m.pool, pool); err != nil || pool == m.pool {
 			return err
 		}
 	}
