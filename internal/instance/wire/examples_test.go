@@ -110,6 +110,13 @@ func examples() map[string]proto.Message {
 		},
 		"recovering": &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_STARTING, Advancing: true},
 		"refused":    &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_EMPTY, CloneLacksMemory: true},
+		"verification": &wire.Snapshot{Verification: &wire.VerificationReport{
+			Order: "a1", Epoch: 3, Answered: "request", Incomplete: "db-1 lags", Percent: new(int32(40)),
+			Replicas: []*wire.ReplicaVerification{{
+				Instance: &wire.Member{Name: "db-1"}, PassedAt: 2000, CleanAt: 1000, Differences: []string{"table `d`.`t`: other rows"},
+				Obstacle: "it differs again after a repair", Unsettled: "table `d`.`u`: not compared", Waiting: "it lags",
+			}},
+		}},
 		"only-copy":  &wire.Snapshot{Instance: "db-1", OnlyCopy: "it has the only copy of transactions"},
 		"numbered":   &wire.Snapshot{Instance: "db-0", Numbered: uuid0 + ":7"},
 		"room":       &wire.AskReply{Instance: "db-1", TemporaryRoomBytes: 1 << 30},
