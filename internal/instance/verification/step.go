@@ -138,6 +138,12 @@ func isLocal(k content.Key) bool {
 	return k.Kind == content.KindAccount && naming.IsOwnAccount(k.Name.Database)
 }
 
+// isOwnOfSite reports whether a replica is the standby site, and may have another object by design: each site sets
+// passwords from its own Secrets.
+func isOwnOfSite(r *record, k content.Key) bool {
+	return r.Name == naming.StandbySite && k.Kind == content.KindAccount
+}
+
 // connect opens a session on each replica, and removes those from the task that are unavailable.
 func (l *leader) connect(ctx context.Context, t *task) (sessions []reader) {
 	t.replicas = slices.DeleteFunc(t.replicas, func(r *record) bool {
@@ -171,7 +177,9 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 	}
 	for i, r := range t.replicas {
 		found, failure, limit := unsettled, err, worked()+3*first+retryTime
-		if err == nil {
+		if err == nil && isOwnOfSite(r, planned.object) {
+			found = equal
+		} else if err == nil {
 			found, failure = c.settle(ctx, sessions[i], read.own, read.theirs[i], func() bool { return worked() < limit })
 		}
 		if ctx.Err() == nil {
