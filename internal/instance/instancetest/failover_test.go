@@ -100,6 +100,7 @@ func TestFailoverRecoversAllInstances(t *testing.T) {
 	runWithOperator(t, []scenario{
 		{"a winner with a partial transaction is promoted at once", partialTransaction},
 		{"a donor changes its source without losing acknowledged writes", donorChangesSource},
+		{"a former primary that has crashed disconnects early clients", crashDuringSwitchover},
 		{"a committed tail cannot be rewound", committedTail},
 		{"a committed tail is detected after the rewind", committedAfterAll},
 		{"a replica that ran FLUSH changes its source", flushedReplicaChangesSource},
@@ -147,15 +148,31 @@ func switchover(w *world) {
 	w.t.Logf("%d rows acknowledged, longest pause %s", l.count(), l.gap)
 	w.equal()
 	l.verify(old)
-	w.eventually("a client that connected before the Service changed is disconnected", func() bool {
-		return w.admin(old).query("SELECT COUNT(*) FROM performance_schema.processlist WHERE ID = "+stray) == "0"
-	})
+	w.awaitDisconnected(old, stray)
 	if left := w.admin(old).query("SELECT USER FROM performance_schema.processlist WHERE ID IN (" + sessions + ")"); left != "" {
 		w.t.Errorf("sessions of clients outlived the change of the primary; their pools would never look for the new one: %s", left)
 	}
 	if w.snapshot(old).GetServer().GetServerUuid() != uuid {
 		w.t.Error("a planned change gave the old primary a new server_uuid")
 	}
+}
+
+func crashDuringSwitchover(w *world) {
+	old, others := w.ha.primary, w.closeGently()
+	w.instances[old].killMysqld()
+	w.promote(others[0], others[1])
+	w.sendReplica(old)
+	stray := w.connectEarly(old)
+	w.grow(old)
+	w.awaitDisconnected(old, stray)
+	w.equal()
+}
+
+func (w *world) awaitDisconnected(name, id string) {
+	w.t.Helper()
+	w.eventually("a client that connected before the Service changed is disconnected", func() bool {
+		return w.admin(name).query("SELECT COUNT(*) FROM performance_schema.processlist WHERE ID = "+id) == "0"
+	})
 }
 
 // connectEarly logs in as soon as the instance accepts clients, keeps the session open, and returns its ID.

@@ -328,13 +328,16 @@ func (w *world) operatorTLS(name string) *tls.Config {
 	}), time.Now)
 }
 
-// showLogs prints the end of each manager's log.
+// showLogs prints the end of each manager's log, and the report of a crash of mysqld.
 func (w *world) showLogs() {
-	const lines = 15
+	const lines, crashBytes = 15, 8 << 10
 	for name, n := range w.instances {
 		raw, err := os.ReadFile(n.log)
 		if err != nil {
 			continue
+		}
+		if _, report, crashed := strings.Cut(string(raw), "mysqld got signal"); crashed {
+			fmt.Fprintf(os.Stderr, "==== %s: mysqld got signal%.*s\n", name, crashBytes, report)
 		}
 		all := slices.DeleteFunc(strings.Split(strings.TrimSpace(string(raw)), "\n"), func(line string) bool {
 			return strings.Contains(line, "Failed to ping mysqld") || strings.Contains(line, `"logger":"mysqld"`)

@@ -447,7 +447,9 @@ func (p *pass) goOnline() error {
 		if prepared && time.Since(p.Memory.demotedAt) < serviceUpdateDelay {
 			return nil // stay offline: a replica cannot reject an XA COMMIT that is still routed here
 		}
-		p.Memory.demoted, p.Memory.sweepAt = false, time.Now().Add(serviceUpdateDelay)
+	}
+	if p.Memory.demoted || p.Memory.wasPrimary {
+		p.Memory.demoted, p.Memory.wasPrimary, p.Memory.sweepAt = false, false, time.Now().Add(serviceUpdateDelay)
 	}
 	return p.do(func(ctx context.Context) error { return p.DB.SetOffline(ctx, false) })
 }

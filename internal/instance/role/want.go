@@ -90,6 +90,8 @@ type Memory struct {
 	demoted   bool
 	demotedAt time.Time
 	sweepAt   time.Time
+	// wasPrimary is true if a Service may still route writers to an earlier mysqld of this instance; see Successor.
+	wasPrimary bool
 	// writesBlocked is true while new sessions are read-only; see unblockWrites.
 	writesBlocked bool
 	// draining is the drain of the router's sessions for the current order to close, or nil. It is kept when it has ended.
@@ -139,6 +141,11 @@ func (m *Memory) Barrier() (gtid.Set, bool) {
 		return gtid.Set{}, false
 	}
 	return *m.barrier, true
+}
+
+// Successor returns the memory for the next mysqld, which can be ready before the Service has changed.
+func (m *Memory) Successor() Memory {
+	return Memory{wasPrimary: m.wasPrimary || m.opened || m.demoted || !m.sweepAt.IsZero()}
 }
 
 // Opened reports whether this process was opened to clients.
