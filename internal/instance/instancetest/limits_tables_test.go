@@ -29,6 +29,9 @@ var manyTables = flag.Int("tables", 20000, "number of tables that no clone can h
 func tablesWorld(t *testing.T, running int) *world {
 	t.Helper()
 	w := unbuiltLimitedWorld(t, 0, []int64{1024, 1024, 1024}[:running+1]...)
+	for _, n := range w.instances {
+		n.setup.Sampling = true
+	}
 	w.build(running)
 	w.commits("filling the pool", createBulk, insertBulk(mycnf.DivideMemory(1<<30, nil).Pool>>20))
 	return w
@@ -126,6 +129,21 @@ func (w *world) expectScaleOut(name string) {
 	w.grow(name)
 }
 
+// compareAll requests a pass, which opens every table on every instance.
+func (v *verifier) compareAll() {
+	v.survives("a pass of the comparison", func(ctx context.Context) {
+		request := "request " + strconv.Itoa(v.orders)
+		v.direct(&wire.VerificationOrder{Request: request})
+		for again := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-again {
+			if r := v.snapshot(v.ha.primary).GetVerification(); r.GetAnswered() == request {
+				v.expect(r)
+				return
+			}
+		}
+		v.t.Errorf("the pass has not ended: %v", v.snapshot(v.ha.primary).GetVerification())
+	})
+}
+
 func TestLimitsMakeRoomForTheFirstClone(t *testing.T) {
 	w := tablesWorld(t, 1)
 	w.createTables(6000)
@@ -145,6 +163,8 @@ func TestLimitsMakeRoomForTheFirstClone(t *testing.T) {
 func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	w := tablesWorld(t, 2)
 	w.createTables(*manyTables)
+	v := &verifier{world: w, interval: time.Second} // so that a background pass is always running
+	v.compareAll()
 	k := w.snapshotter()
 	w.survivesStep("a snapshot", func() { k.take("snapshot", "db-1", func() {}) })
 	k.expectBackup("db-1", plan.Logical)
@@ -165,6 +185,7 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 		w.promote("db-1")
 		w.connect("db-1").exec("INSERT INTO t0 (id) VALUES (1)")
 	})
+	v.direct(&wire.VerificationOrder{})
 
 	w.instances["db-2"].start()
 	w.awaitEmpty("db-2")

@@ -43,6 +43,8 @@ func TestVerificationBenchmark(t *testing.T) {
 			b.requestedPasses(row)
 			if mebibytes == *verifyMiB {
 				b.backgroundPass(row)
+			} else {
+				b.longestWrites(row)
 			}
 		})
 	}
@@ -111,6 +113,34 @@ func (b verifyBench) number(pattern, text string) float64 {
 	n, err := strconv.ParseFloat(regexp.MustCompile(pattern).FindStringSubmatch(text)[1], 64)
 	b.must(err)
 	return n
+}
+
+// longestWrites alternates writes with and without the comparison of their tables. Rows beside the written ones differ, so
+// that each comparison takes locks.
+func (b verifyBench) longestWrites(row func(what, format string, values ...float64)) {
+	const comparisons = 10
+	b.fillTable("hot", "(id INT PRIMARY KEY, n INT)", "i, 0", 3000)
+	b.fillTable("heap", "(id INT, n INT)", "i, 0", 50)
+	b.plant("db-1", "UPDATE app.hot SET n = 5 WHERE id = 9", "DELETE FROM app.heap WHERE id = 9")
+	longest := func(during func()) float64 {
+		stop := b.keepWriting("UPDATE hot SET n = n + 1 WHERE id = 7", "UPDATE hot SET n = n + 1 WHERE id = 8", "UPDATE heap SET n = 1 - n WHERE id = 1")
+		during()
+		return float64(stop().Milliseconds())
+	}
+	var with, without []float64
+	for range *versusRounds {
+		began := time.Now()
+		with = append(with, longest(func() {
+			for range comparisons {
+				b.verify(database, "hot")
+				b.verify(database, "heap")
+			}
+		}))
+		took := time.Since(began)
+		without = append(without, longest(func() { <-time.After(took) }))
+	}
+	row("Longest write to a table that is being compared and differs, in ms", "%.0f", with...)
+	row("Longest write without a request, in ms", "%.0f", without...)
 }
 
 // backgroundPass alternates runs with and without a pass. Each pass first spends the work that needs no pause.

@@ -24,7 +24,7 @@ import (
 
 const (
 	// format changes with the way in which a definition or a row is summed.
-	format = 1
+	format = 2
 	// maxLag is the lag at which a replica needs all its resources to catch up.
 	maxLag = 10 * time.Second
 	// listChunk keeps a part of a listing within the size of a message.

@@ -3,10 +3,10 @@
 package tables
 
 import (
-	"crypto/sha256"
 	"database/sql"
 	"encoding/binary"
-	"hash"
+
+	"github.com/zeebo/xxh3"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/jsontypes"
 )
@@ -41,11 +41,10 @@ type summer struct {
 
 	format  *rowFormat
 	row     []sql.RawBytes
-	hash    hash.Hash
 	scratch []byte
 }
 
-func newSummer(f *rowFormat) *summer { return &summer{format: f, hash: sha256.New()} }
+func newSummer(f *rowFormat) *summer { return &summer{format: f} }
 
 func (s *summer) add(row []sql.RawBytes) {
 	row = s.canonical(row)
@@ -55,10 +54,9 @@ func (s *summer) add(row []sql.RawBytes) {
 
 // of returns the checksum of one row.
 func (s *summer) of(row []sql.RawBytes) Checksum {
-	s.hash.Reset()
-	sum := Checksum{Rows: 1, Values: s.digest(row[:s.format.firstGenerated])}
+	sum := Checksum{Rows: 1, Values: s.digest([2]uint64{}, row[:s.format.firstGenerated])}
 	if generated := row[s.format.firstGenerated:len(s.format.compared)]; len(generated) > 0 {
-		sum.Generated = s.digest(generated)
+		sum.Generated = s.digest(sum.Values, generated)
 	}
 	return sum
 }
@@ -78,10 +76,13 @@ func (s *summer) canonical(row []sql.RawBytes) []sql.RawBytes {
 	return s.row
 }
 
-// digest collects short values, because each call of the hash has a fixed cost.
-func (s *summer) digest(values []sql.RawBytes) [2]uint64 {
+// digest hashes some values with the digest of those before them. It copies only short values.
+func (s *summer) digest(before [2]uint64, values []sql.RawBytes) [2]uint64 {
 	const short = 256
 	pending := s.scratch[:0]
+	if before != [2]uint64{} {
+		pending = appendDigest(pending, before)
+	}
 	for _, value := range values {
 		length := int64(len(value))
 		if value == nil {
@@ -89,13 +90,20 @@ func (s *summer) digest(values []sql.RawBytes) [2]uint64 {
 		}
 		if pending = binary.AppendVarint(pending, length); length <= short {
 			pending = append(pending, value...)
-			continue
+		} else {
+			pending = appendDigest(pending, hash(value))
 		}
-		s.hash.Write(pending)
-		s.hash.Write(value)
-		pending = pending[:0]
 	}
-	s.hash.Write(pending)
-	s.scratch = s.hash.Sum(pending[:0])
-	return [2]uint64{binary.LittleEndian.Uint64(s.scratch), binary.LittleEndian.Uint64(s.scratch[8:])}
+	s.scratch = pending
+	return hash(pending)
+}
+
+// hash need not resist forgery, because a sum of hashes does not either.
+func hash(data []byte) [2]uint64 {
+	h := xxh3.Hash128(data)
+	return [2]uint64{h.Lo, h.Hi}
+}
+
+func appendDigest(to []byte, digest [2]uint64) []byte {
+	return binary.LittleEndian.AppendUint64(binary.LittleEndian.AppendUint64(to, digest[0]), digest[1])
 }

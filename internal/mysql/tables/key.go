@@ -117,6 +117,21 @@ func (k key) selectBound() (list, order string) {
 	return strings.Join(values, ", "), order
 }
 
+// skipDense returns the bound that is some integers after a span of as many rows, if that span covers at most twice as
+// many integers. Otherwise it returns nil.
+func (k key) skipDense(s Span, rows int64) Bound {
+	if len(k.parts) != 1 || !strings.HasSuffix(k.parts[0].dataType, "int") || s.From == nil {
+		return nil
+	}
+	const bits = 62 // so that nothing overflows
+	from, errFrom := strconv.ParseInt(string(s.From[0]), 10, bits)
+	before, errBefore := strconv.ParseInt(string(s.Before[0]), 10, bits)
+	if errFrom != nil || errBefore != nil || max(from-before, before-from) > 2*rows {
+		return nil
+	}
+	return Bound{strconv.AppendInt(nil, before+int64(cmp.Compare(before, from))*rows, 10)}
+}
+
 // condition returns the condition for the rows of a span. A row meets exactly one of the two conditions on a bound,
 // whatever the collation, so consecutive spans cover the table.
 func (k key) condition(s Span) (string, error) {

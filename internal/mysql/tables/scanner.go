@@ -80,18 +80,24 @@ func (s *Scanner) BoundAfter(ctx context.Context, span Span, rows int64) (bound 
 	return bound, err
 }
 
-// Divide returns at most n consecutive spans of some rows each, from the beginning of a span. The last one ends where
-// that span does if it has no further rows.
+// Divide returns at most n consecutive spans of at most some rows each, from the beginning of a span. The last one ends
+// where that span does if it has no further rows. Where integer keys are dense, it does not count the rows.
 func (s *Scanner) Divide(ctx context.Context, span Span, n int, rows int64) (spans []Span, _ error) {
+	var last Span
 	for range n {
-		next, err := s.BoundAfter(ctx, span, rows)
+		rest, counted := span, rows
+		if ahead := s.key.skipDense(last, rows); ahead != nil {
+			rest.From, counted = ahead, 0
+		}
+		next, err := s.BoundAfter(ctx, rest, counted)
 		if err != nil {
 			return nil, err
 		}
 		if next == nil || slices.EqualFunc(next, span.From, bytes.Equal) { // many rows can share a shortened value
 			return append(spans, span), nil
 		}
-		spans, span.From = append(spans, Span{From: span.From, Before: next}), next
+		last = Span{From: span.From, Before: next}
+		spans, span.From = append(spans, last), next
 	}
 	return spans, nil
 }
