@@ -236,6 +236,11 @@ type SitesStatus struct {
 	// +optional
 	DivergedGTIDSet string `json:"divergedGTIDSet,omitempty"`
 
+	// differsSince is present at a standby whose data was found to differ from the primary site's. It serves no reads,
+	// and its backups since this time are marked. It is the start of its last clean pass, or else its creation.
+	// +optional
+	DiffersSince *metav1.Time `json:"differsSince,omitempty"`
+
 	// differentPasswords names up to 32 accounts whose Secrets differ between the sites.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

@@ -92,6 +92,9 @@ func (s *MySQLClusterStatus) Differences() (current []ReplicaDifference) {
 	return current
 }
 
+// SiteDiffers reports whether this is a standby with other data than the primary site.
+func (s *MySQLClusterStatus) SiteDiffers() bool { return s.Sites != nil && s.Sites.DiffersSince != nil }
+
 // Differs reports whether a replica differs, and whether it is to be re-cloned. An empty incarnation is unknown.
 func (s *MySQLClusterStatus) Differs(instance, incarnation string) (differs, repair bool) {
 	for _, d := range s.Differences() {

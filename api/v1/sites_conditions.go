@@ -23,8 +23,8 @@ const (
 	ReasonSiteLinkLost Reason = "SiteLinkLost"
 	// ReasonSitesMisconfigured means that spec.sites does not fit the other site. The message has the remedy.
 	ReasonSitesMisconfigured Reason = "SitesMisconfigured"
-	// ReasonSiteDiverged means that the standby has transactions that the primary site lacks. It keeps its data and does
-	// not follow until you set spec.sites.rebuild.
+	// ReasonSiteDiverged means that the standby has transactions that the primary site lacks, and does not follow. Or it
+	// has other rows, and serves no reads. It keeps its data until you set spec.sites.rebuild.
 	ReasonSiteDiverged Reason = "SiteDiverged"
 	// ReasonStandbyStalled means that the standby cannot get or apply transactions. The message has the cause.
 	ReasonStandbyStalled Reason = "StandbyStalled"

@@ -2968,6 +2968,10 @@ func (in *SitesStatus) DeepCopyInto(out *SitesStatus) {
 		*out = new(int64)
 		**out = **in
 	}
+	if in.DiffersSince != nil {
+		in, out := &in.DiffersSince, &out.DiffersSince
+		*out = (*in).DeepCopy()
+	}
 	if in.DifferentPasswords != nil {
 		in, out := &in.DifferentPasswords, &out.DifferentPasswords
 		*out = make([]string, len(*in))

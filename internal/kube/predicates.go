@@ -52,7 +52,7 @@ func siteState(cluster *mysqlv1.MySQLCluster) []any {
 	if status == nil {
 		return nil
 	}
-	return []any{status.Role, status.PeerTicket, meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionSitesReady))}
+	return []any{status.Role, status.PeerTicket, status.DiffersSince, meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionSitesReady))}
 }
 
 // importState omits what changes all the time while the cluster follows its source.

@@ -96,10 +96,13 @@ func TestSitesReportAStandbyThatDiffers(t *testing.T) {
 	west := read(t, p.west.c)
 	plant(t, west, west.Status.Primary, "UPDATE app.amounts SET cents = 1")
 	kubectl.finds(t, naming.StandbySite, "amounts")
+	p.west.reports(t, mysqlv1.ReasonSiteDiverged, "serves no reads")
+	servedBy(t, west, naming.ServiceR(west.Name))
 
 	changeSpec(t, p.west.c, func(s *mysqlv1.MySQLClusterSpec) { s.Sites.Rebuild = &mysqlv1.SiteRebuild{Term: s.Sites.Primary.Term} })
 	becomes(t, p.east.c, siteTimeout, replicasEqual)
 	p.west.answers(t, "SELECT cents FROM app.amounts", "100")
+	servedBy(t, west, naming.ServiceR(west.Name), west.Status.Primary)
 }
 
 func (p *sitePair) switchRepeatedly(t *testing.T) {

@@ -5810,6 +5810,12 @@ spec:
                     maxItems: 32
                     type: array
                     x-kubernetes-list-type: atomic
+                  differsSince:
+                    description: |-
+                      differsSince is present at a standby whose data was found to differ from the primary site's. It serves no reads,
+                      and its backups since this time are marked. It is the start of its last clean pass, or else its creation.
+                    format: date-time
+                    type: string
                   divergedGTIDSet:
                     description: divergedGTIDSet is what the standby has and the primary
                       site lacks.

@@ -83,7 +83,7 @@ func ServicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguratio
 // also while the operator is down.
 func anyInstance(cluster *mysqlv1.MySQLCluster) map[string]string {
 	selector := Selector(cluster)
-	if len(cluster.Status.Differences()) > 0 {
+	if len(cluster.Status.Differences()) > 0 || cluster.Status.SiteDiffers() {
 		selector[naming.LabelRows] = naming.RowsTrusted
 	}
 	return selector

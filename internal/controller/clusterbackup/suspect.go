@@ -20,10 +20,13 @@ import (
 // maxSuspect is the limit of status.backup.suspect.
 const maxSuspect = 100
 
+// thisSite stands for all instances of a standby.
+const thisSite = "this site"
+
 // mayHold reports whether a backup may have the data of a replica that has differed. Releases before 0.6.0 did not
 // record the donor.
 func mayHold(b *mysqlv1.MySQLBackup, d mysqlv1.ReplicaDifference) bool {
-	return (b.Status.Donor == d.Name || b.Status.Donor == "" && d.Name != naming.StandbySite) &&
+	return (b.Status.Donor == d.Name || d.Name == thisSite || b.Status.Donor == "" && d.Name != naming.StandbySite) &&
 		!b.Status.CompletionTime.Before(d.CleanTime) && !d.EndTime.Before(b.Status.StartTime)
 }
 
@@ -36,6 +39,9 @@ func (s *state) disputed() []mysqlv1.ReplicaDifference {
 			d.Name, d.EndTime = s.cluster.Status.Primary, new(s.condition(mysqlv1.ConditionReplicasVerified).LastTransitionTime)
 			list = append(list, d)
 		}
+	}
+	if s.cluster.Status.SiteDiffers() {
+		list = append(list, mysqlv1.ReplicaDifference{Name: thisSite, CleanTime: s.cluster.Status.Sites.DiffersSince})
 	}
 	return list
 }

@@ -28,6 +28,7 @@ func TestBackupsOfAReplicaAreSuspectFromItsLastCleanPassToItsRepair(t *testing.T
 		"another donor":             {repaired, "shop-2", 3, false},
 		"an unknown donor":          {repaired, "", 3, true},
 		"never clean, not repaired": {mysqlv1.ReplicaDifference{Name: "shop-1"}, "shop-1", 100, true},
+		"at a standby that differs": {mysqlv1.ReplicaDifference{Name: thisSite, CleanTime: repaired.CleanTime}, "shop-2", 3, true},
 		"the standby":               {mysqlv1.ReplicaDifference{Name: naming.StandbySite}, "", 3, false},
 	} {
 		b := finished(mysqlv1.OperationCompleted, time.Duration(test.hours)*time.Hour)
@@ -59,6 +60,9 @@ func TestASuspectBackupIsReplaced(t *testing.T) {
 	}
 	if s.cluster.Status.Backup = (&mysqlv1.ClusterBackupStatus{Suspect: []string{"a"}}); s.fullBackupNeeded() == "" {
 		t.Error("a suspect backup is not replaced")
+	}
+	if s.cluster.Status.Sites = (&mysqlv1.SitesStatus{DiffersSince: spec.Time(now)}); s.fullBackupNeeded() != "" {
+		t.Error("a standby that differs takes one backup after another")
 	}
 }
 

@@ -12,9 +12,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
-// WhyDiffers explains why a replica with other data than the primary serves no reads.
-const WhyDiffers = "its data differs from the primary's, so it serves no reads; see the condition ReplicasVerified"
-
 // maxLag is the default of spec.replication.maxLag.
 const maxLag = 10 * time.Second
 

@@ -128,6 +128,17 @@ func (s *State) Differs(name string) bool {
 	return differs
 }
 
+// WhyDistrusted explains why an instance serves no reads although it is up to date, or returns "".
+func (s *State) WhyDistrusted(name string) string {
+	switch {
+	case s.Cluster.Status.SiteDiffers():
+		return "this site's data differs from the primary site's, so it serves no reads; see the condition SitesReady"
+	case s.Differs(name):
+		return "its data differs from the primary's, so it serves no reads; see the condition ReplicasVerified"
+	}
+	return ""
+}
+
 // IsStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may
 // have failed together with the primary.
 func (s *State) IsStalled(instance string) bool {

@@ -70,7 +70,7 @@ func wantedLabels(s *scope, name string, pod *corev1.Pod) map[string]string {
 			labels[naming.LabelTraffic] = naming.TrafficRO
 		}
 	}
-	if s.state().Differs(name) {
+	if s.state().WhyDistrusted(name) != "" {
 		delete(labels, naming.LabelTraffic)
 	} else {
 		labels[naming.LabelRows] = naming.RowsTrusted

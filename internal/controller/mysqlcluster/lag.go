@@ -32,8 +32,8 @@ func (s *scope) lags(name string) bool {
 // whyNoReads explains why a running replica serves no reads, or returns "". The message omits the current lag, which
 // would cause a status write every second.
 func (s *scope) whyNoReads(name string) string {
-	if s.state().Differs(name) {
-		return clusterstate.WhyDiffers
+	if why := s.state().WhyDistrusted(name); why != "" {
+		return why
 	}
 	if s.pods[name] == nil || s.changesPrimary() || !isReplica(s.observations[name].Snapshot) || !s.lags(name) {
 		return ""
@@ -48,7 +48,7 @@ func (s *scope) whyNoReads(name string) string {
 // recordLagEvent adds an event if a replica was just removed from the -ro Service because of lag. That is
 // expected of a donor, which stops its applier for a clone or a backup.
 func (s *scope) recordLagEvent(name string, labels map[string]string) {
-	if s.observations[name].Snapshot.GetLending() || s.state().Differs(name) {
+	if s.observations[name].Snapshot.GetLending() || s.state().WhyDistrusted(name) != "" {
 		return
 	}
 	served := s.pods[name].Labels[naming.LabelTraffic] != ""

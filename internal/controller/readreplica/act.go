@@ -40,7 +40,7 @@ func (r *Reconciler) labelReadReplicas(ctx context.Context, s *scope, plan readr
 		if d.Serving {
 			labels[naming.LabelTraffic] = naming.TrafficRO
 		}
-		if !s.Differs(d.Name) {
+		if s.WhyDistrusted(d.Name) == "" {
 			labels[naming.LabelRows] = naming.RowsTrusted
 		}
 		if _, err := r.actor(s).LabelPod(ctx, pod, labels); !instanceop.IsReplaced(err) {

@@ -196,9 +196,8 @@ func (s *scope) readReplicaReport(name string) *readreplica.Report {
 	}
 	out.Data, _ = version.OfData(marker.GetSeries(), marker.GetVersion()) // zero if it is unknown
 	out.Lag, out.LagCause = readReplicaLag(reported, s.primaryReport()), reported.GetCatchUp().GetCause()
-	if differs, repair := s.Cluster.Status.Differs(name, marker.GetIncarnation()); differs {
-		out.Differs, out.Repair = clusterstate.WhyDiffers, repair && s.MembersAreHealthy()
-	}
+	_, repair := s.Cluster.Status.Differs(name, marker.GetIncarnation())
+	out.Differs, out.Repair = s.WhyDistrusted(name), repair && s.MembersAreHealthy()
 	// What it has found out about an earlier primary says nothing about the current one.
 	if marker.GetEpoch() == ha.Epoch && marker.GetSource() == ha.Primary {
 		out.Errant, out.Broken = reported.GetErrant() != "", whyBroken(reported)

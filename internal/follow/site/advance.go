@@ -54,6 +54,7 @@ func Advance(before *mysqlv1.MySQLCluster, f Facts) mysqlv1.MySQLClusterStatus {
 		t.recordUnfinished()
 		t.step()
 		t.measure()
+		t.recordDifference()
 	} else {
 		t.join()
 	}
@@ -99,7 +100,7 @@ func (t *transition) join() {
 func (t *transition) recordData() {
 	switch s, timeline := t.status, spec.CurrentTimeline(t.cluster); {
 	case s.Timeline != timeline:
-		s.Timeline, s.ClosedGTIDSet, s.LocalGTIDSet, s.DivergedGTIDSet = timeline, nil, "", ""
+		s.Timeline, s.ClosedGTIDSet, s.LocalGTIDSet, s.DivergedGTIDSet, s.DiffersSince = timeline, nil, "", "", nil
 		t.Report.Executed = nil
 	case s.ClosedGTIDSet != nil:
 		s.LocalGTIDSet = t.self().Local.Union(t.Report.Local).String()

@@ -155,6 +155,8 @@ func (t *transition) describeStandby() finding {
 		return finding{mysqlv1.ReasonSiteDiverged, fmt.Sprintf("site %s has transactions that site %s lacks (status.sites.divergedGTIDSet), "+
 			"and keeps them; %s%s", standby.Name, primary.Name, remedyRebuild,
 			cmp.Or(cancelFirst(primary, standby), fmt.Sprint(", with primary and rebuild at term ", primary.Primary.Term)))}
+	case differs(standby, primary):
+		return describeDifference(standby, primary)
 	case standby.Problem != "":
 		return finding{mysqlv1.ReasonStandbyStalled, "at site " + standby.Name + ": " + problemOf(standby, primary)}
 	case primary.Executed == nil:

@@ -51,6 +51,8 @@ type State struct {
 	Obstacle string `json:"obstacle"`
 	// Delayed is true if the site has spec.sites.delay.
 	Delayed bool `json:"delayed,omitempty"`
+	// Differs is set by the primary site while the standby has other data. Its incarnation is the standby's timeline.
+	Differs *mysqlv1.ReplicaDifference `json:"differs,omitempty"`
 	// Passwords maps accounts to short digests.
 	Passwords map[string]string `json:"passwords"`
 
@@ -126,6 +128,7 @@ func StateOf(c *mysqlv1.MySQLCluster) State {
 		SourceTimeline: s.SourceTimeline, SuspendedBy: s.SuspendedBy, Unverified: unverifiedIndexes(c),
 		Version: cmp.Or(ptr.Deref(c.Status.MySQL, mysqlv1.MySQLStatus{}).Version, c.Spec.Version),
 	}
+	state.Differs = standbyDifference(c)
 	if !forceRequested(c) {
 		state.Wanted = want.Primary
 	}

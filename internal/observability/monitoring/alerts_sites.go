@@ -34,8 +34,8 @@ func (c Cluster) siteAlerts() []Alert {
 		{
 			Name: "MySQLSiteDiverged", For: "2m", Severity: severityWarning,
 			Expr:        reason("SiteDiverged"),
-			Summary:     "The standby site of " + c.id() + " has transactions that the primary site lacks.",
-			Description: "It keeps them, and does not follow until you rebuild it. " + c.run("sites"),
+			Summary:     "The standby site of " + c.id() + " has transactions or rows that the primary site lacks.",
+			Description: "It keeps them until you rebuild it. " + c.run("sites"),
 		},
 		{
 			Name: "MySQLStandbyStalled", For: "15m", Severity: severityWarning,

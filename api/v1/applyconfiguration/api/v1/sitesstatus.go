@@ -37,6 +37,9 @@ type SitesStatusApplyConfiguration struct {
 	MissingTransactions *int64 `json:"missingTransactions,omitempty"`
 	// divergedGTIDSet is what the standby has and the primary site lacks.
 	DivergedGTIDSet *string `json:"divergedGTIDSet,omitempty"`
+	// differsSince is present at a standby whose data was found to differ from the primary site's. It serves no reads,
+	// and its backups since this time are marked. It is the start of its last clean pass, or else its creation.
+	DiffersSince *metav1.Time `json:"differsSince,omitempty"`
 	// differentPasswords names up to 32 accounts whose Secrets differ between the sites.
 	DifferentPasswords []string `json:"differentPasswords,omitempty"`
 	// unfinished names the other site's unverified automatic indexes and, after a forced promotion, the staging
@@ -152,6 +155,14 @@ func (b *SitesStatusApplyConfiguration) WithMissingTransactions(value int64) *Si
 // If called multiple times, the DivergedGTIDSet field is set to the value of the last call.
 func (b *SitesStatusApplyConfiguration) WithDivergedGTIDSet(value string) *SitesStatusApplyConfiguration {
 	b.DivergedGTIDSet = &value
+	return b
+}
+
+// WithDiffersSince sets the DiffersSince field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the DiffersSince field is set to the value of the last call.
+func (b *SitesStatusApplyConfiguration) WithDiffersSince(value metav1.Time) *SitesStatusApplyConfiguration {
+	b.DiffersSince = &value
 	return b
 }
 
