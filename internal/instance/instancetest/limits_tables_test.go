@@ -129,13 +129,24 @@ func (w *world) expectScaleOut(name string) {
 	w.grow(name)
 }
 
-// compareAll requests a pass, which opens every table on every instance.
-func (v *verifier) compareAll() {
+// compareAfterRestart has a pass open every table on servers that have opened none, and have full buffer pools. The pass
+// ends, or says that it waits for memory.
+func (v *verifier) compareAfterRestart() {
+	for _, name := range v.ha.inSync {
+		v.instances[name].kill()
+		v.instances[name].resize(1024)
+		v.instances[name].start()
+		v.await(name, "it reports", func(*wire.Snapshot) bool { return true })
+	}
+	v.openAll()
+	v.commits("filling the pool", "TRUNCATE bulk", insertBulk(mycnf.DivideMemory(1<<30, nil).Pool>>20))
 	v.survives("a pass of the comparison", func(ctx context.Context) {
-		request := "request " + strconv.Itoa(v.orders)
-		v.direct(&wire.VerificationOrder{Request: request})
+		v.direct(&wire.VerificationOrder{Request: "all"})
 		for again := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-again {
-			if r := v.snapshot(v.ha.primary).GetVerification(); r.GetAnswered() == request {
+			r := v.snapshot(v.ha.primary).GetVerification()
+			waits := len(r.GetReplicas()) > 0 && strings.Contains(r.GetReplicas()[0].GetWaiting(), "short of memory")
+			if r.GetAnswered() == "all" || waits && r.GetPercent() > 0 {
+				v.t.Log(r)
 				v.expect(r)
 				return
 			}
@@ -163,8 +174,8 @@ func TestLimitsMakeRoomForTheFirstClone(t *testing.T) {
 func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	w := tablesWorld(t, 2)
 	w.createTables(*manyTables)
-	v := &verifier{world: w, interval: time.Second} // so that a background pass is always running
-	v.compareAll()
+	v := &verifier{world: w, interval: time.Second} // so that a background pass is always due
+	v.direct(&wire.VerificationOrder{})
 	k := w.snapshotter()
 	w.survivesStep("a snapshot", func() { k.take("snapshot", "db-1", func() {}) })
 	k.expectBackup("db-1", plan.Logical)
@@ -198,6 +209,7 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	}
 	w.expectScaleOut("db-2")
 	w.admin("db-2").expect("SELECT COUNT(*) FROM app.t0", "1")
+	v.compareAfterRestart()
 }
 
 func TestLimitsAbortALeaseWhenMemoryRunsOut(t *testing.T) {
