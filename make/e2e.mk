@@ -301,6 +301,10 @@ bench-verify: ## Measure the comparison of replicas against pt-table-checksum, w
 	$(default_mysql_bin); go test -tags bench -count=1 -timeout 0 -v -run '^TestVerificationBenchmark$$' ./internal/instance/instancetest \
 		-wait 20m -verify.mib '$(VERIFY_MIB)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)'
 
+.PHONY: bench-relay
+bench-relay: ## Measure the relay's throughput, memory and moves, without Kubernetes (needs sysbench).
+	$(default_mysql_bin); go test -tags bench -count=1 -timeout 20m -v -run '^TestBenchmark' ./internal/mysql/relay
+
 # FLEET_SIZES lists the numbers of clusters. FLEET_FLAGS passes further flags, such as -fleet.profiles=DIRECTORY.
 FLEET_SIZES ?= 100 1000
 FLEET_FLAGS ?=

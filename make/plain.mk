@@ -29,6 +29,11 @@ test-plain-suite: $(TOOL_gotestsum)
 test-plain-shapes: $(TOOL_gotestsum)
 	$(call plain_test,shapes,^TestPlainShapes)
 
+.PHONY: test-relay
+test-relay: $(TOOL_gotestsum) ## Run mysql_client_test through the relay, and move 300 generated sessions.
+	$(export_suite); $(default_mysql_bin); \
+	$(call gotest,relay,.,-tags e2e -count=1 -timeout 30m -exec $(ROOT)/hack/loopback-only ./internal/mysql/relay -seeds 300)
+
 .PHONY: select-plain
 select-plain: ## Select the files of MySQL's test suite that test-plain runs.
 	$(export_suite); $(call mysql_bin,KEELSON_MYSQL_BIN,9.7); go test $(PLAIN_FLAGS) -v -run '^TestPlainSuite' -plain.select

@@ -31,7 +31,7 @@ SLOW_TESTS := $(shell sed 's/\#.*//' test/slow-tests.txt | xargs | tr ' ' '|')
 # RACED are the packages that test-unit runs with the race detector. It is too slow for all, so test-race covers the
 # others. The tests of cmd/manager run the controllers with their queues.
 RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,client component role server supervisor) \
-	$(addprefix ./internal/,kube/lanes kube/leader follow/feed backup/objectstore follow/importer/agent follow/site/agent follow/site/link)
+	$(addprefix ./internal/,kube/lanes kube/leader mysql/relay follow/feed backup/objectstore follow/importer/agent follow/site/agent follow/site/link)
 # CLOUD_CLIENTS use the libraries of clouds, and are tested without a network.
 CLOUD_CLIENTS := ./internal/backup/objectstore
 UNIT_FLAGS = -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'

@@ -6,33 +6,14 @@ import (
 	"bufio"
 	"encoding/binary"
 	"errors"
-	"fmt"
 	"io"
 	"net"
 	"time"
 )
 
 const (
-	// maxPayload is the size of a packet that is continued by the next one.
-	maxPayload = 1<<24 - 1
-
-	replyOK       = 0x00
-	replyMoreData = 0x01
-	replyEOF      = 0xfe
-	replyError    = 0xff
-	// replyAuthSwitch has the value of replyEOF, and occurs only during authentication.
-	replyAuthSwitch = 0xfe
-	// fullAuthentication follows replyMoreData if the server has not cached the password.
-	fullAuthentication = 0x04
-
-	commandQuery = 0x03
-
-	// capabilities are CLIENT_LONG_PASSWORD, PROTOCOL_41, SSL, SECURE_CONNECTION and PLUGIN_AUTH.
-	capabilities  = 1 | 1<<9 | capabilityTLS | 1<<15 | 1<<19
-	capabilityTLS = 1 << 11
-	utf8mb4       = 45
-	authPlugin    = "caching_sha2_password"
-	nonceSize     = 20
+	capabilities = LongPassword | Protocol41 | WithTLS | SecureConnection | PluginAuth
+	utf8mb4      = 45
 
 	// readTimeout is far above the heartbeat period, because the server sends nothing while it searches its binlogs for
 	// the first transaction or reads a large event.
@@ -41,32 +22,8 @@ const (
 	socketBuffer = 256 << 10
 )
 
-var (
-	errProtocol = errors.New("the server sent an unexpected packet")
-	// ErrDisconnected means that the other side has closed the connection.
-	ErrDisconnected = errors.New("the server closed the connection")
-)
-
-// ServerError is an ERR packet.
-type ServerError struct {
-	Number  uint16
-	Message string
-}
-
-func (e ServerError) Error() string { return fmt.Sprintf("MySQL error %d: %s", e.Number, e.Message) }
-
-// parseError reads the part of an ERR packet that follows replyError.
-func parseError(body []byte) error {
-	const numberSize, stateSize = 2, len("#HY000")
-	if len(body) < numberSize {
-		return errProtocol
-	}
-	message := body[numberSize:]
-	if len(message) >= stateSize && message[0] == '#' {
-		message = message[stateSize:]
-	}
-	return ServerError{Number: binary.LittleEndian.Uint16(body), Message: string(message)}
-}
+// ErrDisconnected means that the other side has closed the connection.
+var ErrDisconnected = errors.New("the server closed the connection")
 
 // bufferedConn is a connection whose reads go through a buffer.
 type bufferedConn struct {
@@ -104,12 +61,12 @@ func (c *Conn) Close() {
 
 // Execute runs a statement that returns no rows.
 func (c *Conn) Execute(statement string) error {
-	if err := c.command(append([]byte{commandQuery}, statement...)); err != nil {
+	if err := c.command(append([]byte{CommandQuery}, statement...)); err != nil {
 		return err
 	}
 	reply, err := c.readPacket()
-	if err == nil && reply[0] != replyOK {
-		return errProtocol
+	if err == nil && reply[0] != ReplyOK {
+		return ErrMalformed
 	}
 	return err
 }
@@ -121,10 +78,10 @@ func (c *Conn) command(payload []byte) error {
 
 func (c *Conn) writePacket(payload []byte) error {
 	for {
-		size := min(len(payload), maxPayload)
+		size := min(len(payload), MaxPayload)
 		header := binary.LittleEndian.AppendUint32(nil, uint32(size)|uint32(c.sequence)<<24)
 		c.sequence++
-		if _, err := c.transport.Write(append(header, payload[:size]...)); err != nil || size < maxPayload {
+		if _, err := c.transport.Write(append(header, payload[:size]...)); err != nil || size < MaxPayload {
 			return err
 		}
 		payload = payload[size:]
@@ -137,7 +94,7 @@ func (c *Conn) readHeader() (int, error) {
 		return 0, err
 	}
 	c.sequence = c.header[3] + 1
-	return int(binary.LittleEndian.Uint32(c.header[:]) & maxPayload), nil
+	return int(binary.LittleEndian.Uint32(c.header[:]) & MaxPayload), nil
 }
 
 // readPacket returns a reply that is not empty, or the error that it holds.
@@ -146,15 +103,15 @@ func (c *Conn) readPacket() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	if size == 0 || size == maxPayload {
-		return nil, errProtocol
+	if size == 0 || size == MaxPayload {
+		return nil, ErrMalformed
 	}
 	payload := make([]byte, size)
 	if err := c.readFull(payload); err != nil {
 		return nil, err
 	}
-	if payload[0] == replyError {
-		return nil, parseError(payload[1:])
+	if payload[0] == ReplyError {
+		return nil, ParseError(payload[1:])
 	}
 	return payload, nil
 }

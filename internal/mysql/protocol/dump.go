@@ -8,15 +8,10 @@ import (
 	"math/rand/v2"
 )
 
-const (
-	commandDump     = 0x12
-	commandDumpGTID = 0x1e
-)
-
 // DumpByGTID asks for the transactions that are not in an encoded GTID set.
 func (c *Conn) DumpByGTID(flags uint16, exclude []byte) error {
 	const firstEvent = 4
-	out := binary.LittleEndian.AppendUint16([]byte{commandDumpGTID}, flags)
+	out := binary.LittleEndian.AppendUint16([]byte{CommandDumpGTID}, flags)
 	out = binary.LittleEndian.AppendUint32(out, dumpServerID())
 	out = binary.LittleEndian.AppendUint32(out, 0) // no file name
 	out = binary.LittleEndian.AppendUint64(out, firstEvent)
@@ -26,7 +21,7 @@ func (c *Conn) DumpByGTID(flags uint16, exclude []byte) error {
 
 // DumpByPosition asks for all events from a position on.
 func (c *Conn) DumpByPosition(file string, offset uint32) error {
-	out := binary.LittleEndian.AppendUint32([]byte{commandDump}, offset)
+	out := binary.LittleEndian.AppendUint32([]byte{CommandDump}, offset)
 	out = binary.LittleEndian.AppendUint16(out, 0) // no flags
 	out = binary.LittleEndian.AppendUint32(out, dumpServerID())
 	return c.command(append(out, file...))
@@ -68,29 +63,29 @@ func (r *eventReader) nextPacket() error {
 		return err
 	}
 	continuation := r.continued
-	r.continued = size == maxPayload
+	r.continued = size == MaxPayload
 	if continuation {
 		r.unread = size
 		return nil
 	}
 	if size == 0 {
-		return errProtocol
+		return ErrMalformed
 	}
 	if err := r.conn.readFull(r.marker[:]); err != nil {
 		return err
 	}
 	switch r.marker[0] {
-	case replyOK:
+	case ReplyOK:
 		r.unread = size - 1
 		return nil
-	case replyEOF:
+	case ReplyEOF:
 		return io.EOF
-	case replyError:
+	case ReplyError:
 		body := make([]byte, size-1)
 		if err := r.conn.readFull(body); err != nil {
 			return err
 		}
-		return parseError(body)
+		return ParseError(body)
 	}
-	return errProtocol
+	return ErrMalformed
 }

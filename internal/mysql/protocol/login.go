@@ -12,7 +12,6 @@ import (
 	"crypto/subtle"
 	"crypto/tls"
 	"crypto/x509"
-	"encoding/binary"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -23,8 +22,8 @@ import (
 const (
 	nativePlugin = "mysql_native_password"
 	sha256Plugin = "sha256_password"
-	// These ask for the server's RSA key.
-	sha256KeyRequest, cachingKeyRequest = 1, 2
+	// sha256KeyRequest asks for the server's RSA key.
+	sha256KeyRequest = 1
 )
 
 // ErrPlugin means that the client cannot log in with the account's authentication plugin.
@@ -57,58 +56,35 @@ func Dial(ctx context.Context, login Login) (*Conn, error) {
 }
 
 func (c *Conn) handshake(login Login) error {
-	greeting, err := c.readPacket()
+	packet, err := c.readPacket()
 	if err != nil {
 		return err
 	}
-	nonce, err := greetingNonce(greeting)
-	version, _, _ := bytes.Cut(greeting[1:], []byte{0})
-	if c.version = string(version); err == nil && login.CheckVersion != nil {
+	greeting, err := ParseGreeting(packet)
+	if c.version = greeting.Version; err == nil && login.CheckVersion != nil {
 		err = login.CheckVersion(c.version)
 	}
 	if err != nil {
 		return err
 	}
-	request := loginHeader(capabilities &^ capabilityTLS)
+	hello := Hello{Capabilities: capabilities &^ WithTLS, MaxPacket: 1 << 30, Collation: utf8mb4, User: login.User}
 	if login.TLS != nil {
-		request = loginHeader(capabilities)
-		if err := c.writePacket(request); err != nil {
+		hello.Capabilities = capabilities
+		if err := c.writePacket(hello.Header()); err != nil {
 			return err
 		}
 		c.transport = tls.Client(c.transport, login.TLS)
 	}
-	auth := authentication{Login: login, nonce: nonce}
-	proof, err := auth.begin(authPlugin)
-	if err != nil {
-		return err
-	}
-	response := appendText(slices.Concat(request, []byte(login.User), []byte{0}), string(proof))
-	return c.authenticate(&auth, append(response, authPlugin+"\x00"...))
-}
-
-// loginHeader returns the request for TLS, with which the login packet begins too.
-func loginHeader(flags uint32) []byte {
-	const maxPacket, reserved = 1 << 30, 23
-	header := binary.LittleEndian.AppendUint32(nil, flags)
-	header = binary.LittleEndian.AppendUint32(header, maxPacket)
-	return append(append(header, utf8mb4), make([]byte, reserved)...)
-}
-
-// greetingNonce returns the nonce of a version 10 handshake, which has it in two parts.
-func greetingNonce(greeting []byte) ([]byte, error) {
-	const protocolVersion, firstAt, firstSize, secondAt = 10, 4, 8, 31
-	_, fields, _ := bytes.Cut(greeting, []byte{0}) // the server version
-	if greeting[0] != protocolVersion || len(fields) < secondAt+nonceSize-firstSize {
-		return nil, errProtocol
-	}
-	return slices.Concat(fields[firstAt:firstAt+firstSize], fields[secondAt:secondAt+nonceSize-firstSize]), nil
+	auth := Authentication{Password: login.Password, Nonce: greeting.Nonce, Encrypted: login.TLS != nil, OldPlugins: login.OldPlugins}
+	_, err = auth.LogIn(hello, c.writePacket, c.readPacket)
+	return err
 }
 
 func scramble(password string, nonce []byte) []byte {
 	once := sha256.Sum256([]byte(password))
 	twice := sha256.Sum256(once[:])
-	mask := sha256.Sum256(slices.Concat(twice[:], nonce))
-	subtle.XORBytes(once[:], once[:], mask[:])
+	pad := sha256.Sum256(slices.Concat(twice[:], nonce))
+	subtle.XORBytes(once[:], once[:], pad[:])
 	return once[:]
 }
 
@@ -116,89 +92,107 @@ func scramble(password string, nonce []byte) []byte {
 func scrambleNative(password string, nonce []byte) []byte {
 	once := sha1.Sum([]byte(password))
 	twice := sha1.Sum(once[:])
-	mask := sha1.Sum(slices.Concat(nonce, twice[:]))
-	subtle.XORBytes(once[:], once[:], mask[:])
+	pad := sha1.Sum(slices.Concat(nonce, twice[:]))
+	subtle.XORBytes(once[:], once[:], pad[:])
 	return once[:]
 }
 
-func (c *Conn) authenticate(auth *authentication, response []byte) error {
-	for {
+// Authentication is the client's side of the exchange with an authentication plugin.
+type Authentication struct {
+	Password string
+	Nonce    []byte
+	// Encrypted is true if the connection has TLS. OldPlugins is that of a Login.
+	Encrypted, OldPlugins bool
+
+	keyRequested bool
+}
+
+// LogIn sends a Hello with a proof, and returns the server's OK packet. receive returns an error for an ERR packet or an
+// empty one.
+func (a *Authentication) LogIn(hello Hello, send func([]byte) error, receive func() ([]byte, error)) (_ []byte, err error) {
+	hello.Plugin = CachingPlugin
+	if hello.Proof, err = a.begin(hello.Plugin); err != nil {
+		return nil, err
+	}
+	for response := hello.Encode(); ; {
 		if response != nil {
-			if err := c.writePacket(response); err != nil {
-				return err
+			if err := send(response); err != nil {
+				return nil, err
 			}
 		}
-		reply, err := c.readPacket()
-		if err != nil || reply[0] == replyOK {
-			return err
+		reply, err := receive()
+		if err != nil || reply[0] == ReplyOK {
+			return reply, err
 		}
-		if response, err = auth.respond(reply); err != nil {
-			return err
+		if response, err = a.Respond(reply); err != nil {
+			return nil, err
 		}
 	}
 }
 
-// authentication is the client's side of the exchange with an authentication plugin.
-type authentication struct {
-	Login
-	nonce        []byte
-	keyRequested bool
-}
-
-// respond returns the next packet to send, or nil if the server sends the next one.
-func (a *authentication) respond(reply []byte) ([]byte, error) {
+// Respond returns the next packet to send, or nil if the server sends the next one.
+func (a *Authentication) Respond(reply []byte) ([]byte, error) {
 	switch {
-	case reply[0] == replyAuthSwitch:
+	case reply[0] == ReplyAuthSwitch:
 		plugin, nonce, _ := bytes.Cut(reply[1:], []byte{0})
-		a.nonce = nonce[:min(len(nonce), nonceSize)]
+		a.Nonce = nonce[:min(len(nonce), nonceSize)]
 		return a.begin(string(plugin))
-	case reply[0] != replyMoreData:
-		return nil, errProtocol
+	case reply[0] != ReplyMoreData:
+		return nil, ErrMalformed
 	case a.keyRequested:
 		return a.encryptPassword(reply[1:])
-	case bytes.Equal(reply[1:], []byte{fullAuthentication}):
-		return a.passwordOr(cachingKeyRequest), nil
+	case bytes.Equal(reply[1:], []byte{CachingMiss}):
+		return a.passwordOr(CachingKeyRequest), nil
 	}
 	return nil, nil
 }
 
-func (a *authentication) begin(plugin string) ([]byte, error) {
-	allowed := plugin == authPlugin || a.OldPlugins && (plugin == nativePlugin || plugin == sha256Plugin)
+func (a *Authentication) begin(plugin string) ([]byte, error) {
+	allowed := plugin == CachingPlugin || a.OldPlugins && (plugin == nativePlugin || plugin == sha256Plugin)
 	switch {
-	case !allowed || len(a.nonce) < nonceSize:
-		return nil, fmt.Errorf("%w %q instead of %s", ErrPlugin, plugin, authPlugin)
+	case !allowed || len(a.Nonce) < nonceSize:
+		return nil, fmt.Errorf("%w %q instead of %s", ErrPlugin, plugin, CachingPlugin)
 	case a.Password == "":
 		return []byte{}, nil
 	case plugin == nativePlugin:
-		return scrambleNative(a.Password, a.nonce), nil
+		return scrambleNative(a.Password, a.Nonce), nil
 	case plugin == sha256Plugin:
 		return a.passwordOr(sha256KeyRequest), nil
 	}
-	return scramble(a.Password, a.nonce), nil
+	return scramble(a.Password, a.Nonce), nil
 }
 
 // passwordOr returns the password if TLS protects it, and otherwise the request for a key to encrypt it with.
-func (a *authentication) passwordOr(keyRequest byte) []byte {
-	if a.TLS != nil {
+func (a *Authentication) passwordOr(keyRequest byte) []byte {
+	if a.Encrypted {
 		return append([]byte(a.Password), 0)
 	}
 	a.keyRequested = true
 	return []byte{keyRequest}
 }
 
-func (a *authentication) encryptPassword(keyPEM []byte) ([]byte, error) {
+func (a *Authentication) encryptPassword(keyPEM []byte) ([]byte, error) {
 	block, _ := pem.Decode(keyPEM)
 	if block == nil {
-		return nil, errProtocol
+		return nil, ErrMalformed
 	}
 	parsed, err := x509.ParsePKIXPublicKey(block.Bytes)
 	key, isRSA := parsed.(*rsa.PublicKey)
 	if !isRSA {
-		return nil, errors.Join(errProtocol, err)
+		return nil, errors.Join(ErrMalformed, err)
 	}
-	masked := append([]byte(a.Password), 0)
-	for i := range masked {
-		masked[i] ^= a.nonce[i%nonceSize]
+	return rsa.EncryptOAEP(sha1.New(), rand.Reader, key, mask(append([]byte(a.Password), 0), a.Nonce), nil) //nolint:gosec // the protocol prescribes it
+}
+
+// DecryptPassword returns what a client without TLS has sent, with its zero byte.
+func DecryptPassword(key *rsa.PrivateKey, nonce, encrypted []byte) ([]byte, error) {
+	masked, err := rsa.DecryptOAEP(sha1.New(), nil, key, encrypted, nil) //nolint:gosec // the protocol prescribes it
+	return mask(masked, nonce), err
+}
+
+func mask(text, nonce []byte) []byte {
+	for part := range slices.Chunk(text, nonceSize) {
+		subtle.XORBytes(part, part, nonce)
 	}
-	return rsa.EncryptOAEP(sha1.New(), rand.Reader, key, masked, nil) //nolint:gosec // the protocol prescribes it
+	return text
 }

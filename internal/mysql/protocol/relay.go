@@ -29,8 +29,8 @@ func (c *Conn) Relay(socket net.Conn, rewrite func(query string) string) {
 		if err != nil {
 			return
 		}
-		if request[0] == commandQuery {
-			request = append([]byte{commandQuery}, rewrite(string(request[1:]))...)
+		if request[0] == CommandQuery {
+			request = append([]byte{CommandQuery}, rewrite(string(request[1:]))...)
 		}
 		if c.command(request) != nil {
 			return

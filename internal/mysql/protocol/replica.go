@@ -13,15 +13,9 @@ import (
 	"fmt"
 	"io"
 	"net"
-	"slices"
 )
 
 const (
-	commandQuit     = 0x01
-	commandPing     = 0x0e
-	commandRegister = 0x15
-
-	loginHeaderSize = 32
 	// okPacket and eofPacket report autocommit and no warnings.
 	okPacket  = "\x00\x00\x00\x02\x00\x00\x00"
 	eofPacket = "\xfe\x00\x00\x02\x00"
@@ -66,7 +60,7 @@ func (s Server) Accept(ctx context.Context, socket net.Conn) (*Replica, error) {
 		if request, err = c.readPacket(); err != nil {
 			break
 		}
-		if request[0] == commandDumpGTID {
+		if request[0] == CommandDumpGTID {
 			return newReplica(c, request)
 		}
 		err = s.answer(c, request)
@@ -75,12 +69,10 @@ func (s Server) Accept(ctx context.Context, socket net.Conn) (*Replica, error) {
 }
 
 func (s Server) greeting() []byte {
-	const protocolVersion, firstSize, autocommit, reserved = 10, 8, 2, 10
-	nonce, flags := rand.Text()[:nonceSize], binary.LittleEndian.AppendUint32(nil, capabilities)
-	connectionID := []byte{1, 0, 0, 0}
-	return slices.Concat([]byte{protocolVersion}, []byte(s.Version+"\x00"), connectionID,
-		[]byte(nonce[:firstSize]+"\x00"), flags[:2], []byte{utf8mb4, autocommit, 0}, flags[2:], []byte{nonceSize + 1},
-		make([]byte, reserved), []byte(nonce[firstSize:]+"\x00"+authPlugin+"\x00"))
+	const autocommit = 2
+	return Greeting{
+		Version: s.Version, ID: 1, Nonce: []byte(rand.Text()[:nonceSize]), Capabilities: capabilities, Collation: utf8mb4, Status: autocommit, Plugin: CachingPlugin,
+	}.Encode()
 }
 
 func (s Server) startTLS(ctx context.Context, c *Conn) error {
@@ -95,7 +87,7 @@ func (s Server) startTLS(ctx context.Context, c *Conn) error {
 	if _, err := io.CopyN(io.Discard, c.transport, int64(size)); err != nil {
 		return err
 	}
-	if size != loginHeaderSize {
+	if size != HelloHeaderSize {
 		return c.refuse(errorAccessDenied, "the connection is not encrypted; set SOURCE_SSL = 1")
 	}
 	secured := tls.Server(c.transport, s.TLS)
@@ -115,7 +107,7 @@ func (s Server) login(c *Conn) error {
 	if err != nil {
 		return err
 	}
-	if !bytes.HasPrefix(request[min(len(request), loginHeaderSize):], []byte(s.User+"\x00")) {
+	if !bytes.HasPrefix(request[min(len(request), HelloHeaderSize):], []byte(s.User+"\x00")) {
 		return c.refuse(errorAccessDenied, "the user is unknown; log in as "+s.User)
 	}
 	return c.writePacket([]byte(okPacket))
@@ -123,11 +115,11 @@ func (s Server) login(c *Conn) error {
 
 func (s Server) answer(c *Conn, request []byte) error {
 	switch request[0] {
-	case commandQuit:
+	case CommandQuit:
 		return ErrDisconnected
-	case commandPing, commandRegister:
+	case CommandPing, CommandRegister:
 		return c.writePacket([]byte(okPacket))
-	case commandQuery:
+	case CommandQuery:
 		if bytes.HasPrefix(request[1:], []byte("SET ")) {
 			return c.writePacket([]byte(okPacket))
 		}
@@ -144,7 +136,7 @@ func (s Server) answer(c *Conn, request []byte) error {
 func (c *Conn) writeValue(value string) error {
 	// The catalog, five names, and the fixed fields of a VARCHAR(255) in utf8mb4.
 	const column = "\x03def" + "\x00\x00\x00\x05value\x00" + "\x0c\x2d\x00\xff\x00\x00\x00\xfd\x00\x00\x00\x00\x00"
-	for _, packet := range []string{"\x01", column, eofPacket, string(appendText(nil, value)), eofPacket} {
+	for _, packet := range []string{"\x01", column, eofPacket, string(AppendText(nil, value)), eofPacket} {
 		if err := c.writePacket([]byte(packet)); err != nil {
 			return err
 		}
@@ -153,7 +145,7 @@ func (c *Conn) writeValue(value string) error {
 }
 
 func (c *Conn) writeError(number uint16, message string) error {
-	return c.writePacket(append(binary.LittleEndian.AppendUint16([]byte{replyError}, number), "#HY000"+message...))
+	return c.writePacket(ServerError{Number: number, Message: message}.Encode())
 }
 
 // refuse sends an error and returns it.
@@ -164,11 +156,11 @@ func (c *Conn) refuse(number uint16, message string) error {
 func newReplica(c *Conn, request []byte) (*Replica, error) {
 	const nameSizeAt, fixedSize = 7, 23
 	if len(request) < fixedSize {
-		return nil, errProtocol
+		return nil, ErrMalformed
 	}
 	setAt := fixedSize + int64(binary.LittleEndian.Uint32(request[nameSizeAt:]))
 	if setAt > int64(len(request)) {
-		return nil, errProtocol
+		return nil, ErrMalformed
 	}
 	return &Replica{GTIDs: request[setAt:], conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer)}, nil
 }
@@ -183,14 +175,14 @@ func (r *Replica) AwaitClose() {
 func (r *Replica) BeginEvent(size int) {
 	r.unwritten = size + 1
 	r.beginPacket()
-	_ = r.out.WriteByte(replyOK) // the next Write or Flush returns the error
+	_ = r.out.WriteByte(ReplyOK) // the next Write or Flush returns the error
 	r.unwritten, r.room = r.unwritten-1, r.room-1
 }
 
 func (r *Replica) beginPacket() {
-	r.room = min(r.unwritten, maxPayload)
-	r.continued = r.room == maxPayload
-	binary.LittleEndian.PutUint32(r.conn.header[:], uint32(r.room&maxPayload)|uint32(r.conn.sequence)<<24)
+	r.room = min(r.unwritten, MaxPayload)
+	r.continued = r.room == MaxPayload
+	binary.LittleEndian.PutUint32(r.conn.header[:], uint32(r.room&MaxPayload)|uint32(r.conn.sequence)<<24)
 	r.conn.sequence++
 	_, _ = r.out.Write(r.conn.header[:]) // the next Write or Flush returns the error
 }

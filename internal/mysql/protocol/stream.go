@@ -1,0 +1,227 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package protocol
+
+import (
+	"bufio"
+	"bytes"
+	"context"
+	"crypto/tls"
+	"encoding/binary"
+	"errors"
+	"io"
+	"net"
+	"sync"
+)
+
+const (
+	headerSize = 4
+	// HeadSize is the most that Head returns. A Stream keeps a buffer of this size while it is idle.
+	HeadSize = 8 << 10
+	// flushSize is the size of two TLS records.
+	flushSize = 32 << 10
+)
+
+// ErrTooLarge means that a payload exceeds a limit.
+var ErrTooLarge = errors.New("the packet is too large")
+
+//nolint:gochecknoglobals // all streams share the buffers, so that an idle one has none
+var writeBuffers = sync.Pool{New: func() any { return new([flushSize]byte) }}
+
+// Stream is a connection whose packets are passed on in bounded memory. One goroutine may read while another writes.
+type Stream struct {
+	// Sequence is the number that Send gives the next packet.
+	Sequence byte
+
+	socket    *socketReader
+	transport net.Conn
+	in        *bufio.Reader
+	// header is that of the current packet, and unread the rest of its payload.
+	header [headerSize]byte
+	unread int
+	out    *[flushSize]byte
+	filled int
+}
+
+// socketReader lies below TLS, which buffers too.
+type socketReader struct {
+	net.Conn
+
+	// early is what was read ahead before TLS began.
+	early []byte
+	// pending, if not nil, is flushed before a read that may have to wait.
+	pending *Stream
+}
+
+func (r *socketReader) Read(p []byte) (int, error) {
+	if len(r.early) > 0 {
+		n := copy(p, r.early)
+		r.early = r.early[n:]
+		return n, nil
+	}
+	if r.pending != nil {
+		if err := r.pending.Flush(); err != nil {
+			return 0, err
+		}
+	}
+	return r.Conn.Read(p)
+}
+
+// NewStream returns a Stream without TLS. The caller closes the socket and sets its deadlines.
+func NewStream(socket net.Conn) *Stream {
+	s := &Stream{socket: &socketReader{Conn: socket}}
+	s.transport, s.in = s.socket, bufio.NewReaderSize(s.socket, HeadSize)
+	return s
+}
+
+// Socket returns the argument of NewStream.
+func (s *Stream) Socket() net.Conn { return s.socket.Conn }
+
+// FlushBeforeWaiting has reads flush another Stream before they wait for data. Nil ends that.
+func (s *Stream) FlushBeforeWaiting(other *Stream) { s.socket.pending = other }
+
+// StartTLS takes tls.Client or tls.Server.
+func (s *Stream) StartTLS(ctx context.Context, side func(net.Conn, *tls.Config) *tls.Conn, config *tls.Config) error {
+	early, _ := s.in.Peek(s.in.Buffered()) // it is there
+	s.socket.early = bytes.Clone(early)
+	secured := side(s.socket, config)
+	s.transport = secured
+	s.in.Reset(secured)
+	return secured.HandshakeContext(ctx)
+}
+
+// Await returns when the next packet begins to arrive. The Stream remains usable after a timeout.
+func (s *Stream) Await() error {
+	_, err := s.in.Peek(1)
+	return err
+}
+
+func (s *Stream) readHeader() error {
+	_, err := io.ReadFull(s.in, s.header[:])
+	s.unread = s.size()
+	return err
+}
+
+func (s *Stream) size() int { return int(binary.LittleEndian.Uint32(s.header[:]) & MaxPayload) }
+
+// Next begins to read a packet, and returns its size.
+func (s *Stream) Next() (int, error) {
+	err := s.readHeader()
+	s.Sequence = s.header[3] + 1
+	return s.unread, err
+}
+
+// Head returns the next bytes of the current packet, at most limit and HeadSize. They may be changed, and are valid until
+// the next read.
+func (s *Stream) Head(limit int) ([]byte, error) { return s.in.Peek(min(s.unread, limit, HeadSize)) }
+
+// Take removes at most limit bytes from the current packet. Up to HeadSize, they are valid until the next read.
+func (s *Stream) Take(limit int) (taken []byte, err error) {
+	if size := min(s.unread, limit); size > HeadSize {
+		taken = make([]byte, size)
+		_, err = io.ReadFull(s.in, taken)
+	} else if taken, err = s.in.Peek(size); err == nil {
+		_, err = s.in.Discard(size)
+	}
+	s.unread -= len(taken)
+	return taken, err
+}
+
+// Receive returns the payload of the next packet. A limit must be below MaxPayload.
+func (s *Stream) Receive(limit int) ([]byte, error) {
+	size, err := s.Next()
+	if err != nil {
+		return nil, err
+	} else if size > limit {
+		return nil, ErrTooLarge
+	}
+	payload, err := s.Take(size)
+	if size <= HeadSize {
+		payload = bytes.Clone(payload)
+	}
+	return payload, err
+}
+
+// Pass writes a prefix and the rest of the current packet to another Stream, and then the packets that continue it.
+// The prefix replaces what was taken. see, unless it is nil, gets each piece after the prefix. The last byte is not
+// sent before Flush.
+func (s *Stream) Pass(to *Stream, prefix []byte, see func([]byte)) error {
+	size := len(prefix) + s.unread
+	if size != s.size() && max(size, s.size()) >= MaxPayload { // all later packets would have to be cut anew
+		return ErrTooLarge
+	}
+	for {
+		err := to.writePacket(size, s.header[3], prefix)
+		for err == nil && s.unread > 0 {
+			err = s.passPiece(to, see)
+		}
+		if err != nil || size < MaxPayload {
+			return err
+		} else if err := s.readHeader(); err != nil {
+			return err
+		}
+		size, prefix = s.unread, nil
+	}
+}
+
+func (s *Stream) passPiece(to *Stream, see func([]byte)) error {
+	if err := s.Await(); err != nil {
+		return err
+	}
+	piece, _ := s.Take(s.in.Buffered()) // it is there
+	if see != nil {
+		see(piece)
+	}
+	return to.write(piece)
+}
+
+// PassAll passes on whatever arrives, until either connection fails.
+func (s *Stream) PassAll(to *Stream) error {
+	_, err := io.Copy(to.transport, s.in)
+	return err
+}
+
+// Send writes a payload of less than MaxPayload, and flushes.
+func (s *Stream) Send(payload []byte) error {
+	s.Sequence++
+	if err := s.writePacket(len(payload), s.Sequence-1, payload); err != nil {
+		return err
+	}
+	return s.Flush()
+}
+
+func (s *Stream) writePacket(size int, sequence byte, start []byte) error {
+	var header [headerSize]byte
+	binary.LittleEndian.PutUint32(header[:], uint32(size&MaxPayload)|uint32(sequence)<<24)
+	if err := s.write(header[:]); err != nil {
+		return err
+	}
+	return s.write(start)
+}
+
+func (s *Stream) write(data []byte) error {
+	for len(data) > 0 {
+		if s.filled == flushSize {
+			if err := s.Flush(); err != nil {
+				return err
+			}
+		}
+		if s.out == nil {
+			s.out, _ = writeBuffers.Get().(*[flushSize]byte)
+		}
+		n := copy(s.out[s.filled:], data)
+		s.filled, data = s.filled+n, data[n:]
+	}
+	return nil
+}
+
+// Flush sends what has been written.
+func (s *Stream) Flush() error {
+	if s.out == nil {
+		return nil
+	}
+	_, err := s.transport.Write(s.out[:s.filled])
+	writeBuffers.Put(s.out)
+	s.out, s.filled = nil, 0
+	return err
+}

@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package relay
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"crypto/rsa"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
+	"errors"
+	"fmt"
+	"net"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sessions"
+)
+
+// Instance is a server. Two values for the same one must be equal.
+type Instance interface {
+	// Dial returns a socket, and the settings for a session whose client uses TLS.
+	Dial(ctx context.Context) (net.Conn, *tls.Config, error)
+	// Inspect and Variables are those of sessions.Reader. Only a drain calls them.
+	Inspect(ctx context.Context, ids []uint32) (map[uint32]*sessions.State, error)
+	Variables(ctx context.Context) (map[string]string, error)
+}
+
+// Config has the settings of a Relay. All are required.
+type Config struct {
+	// TLS is for the clients' side.
+	TLS         *tls.Config
+	MaxSessions int
+	// HoldTimeout is how long a session waits for a target. LoginTimeout begins when it has one.
+	HoldTimeout, LoginTimeout time.Duration
+	// Patience is how long a drain waits for a session to release what cannot move.
+	Patience time.Duration
+	// Moved and Closed are called concurrently, for each session that a change of server has affected.
+	Moved  func()
+	Closed func(Cause)
+}
+
+// Relay serves the clients of one port.
+type Relay struct {
+	config Config
+	// key protects the passwords of clients without TLS.
+	key    *rsa.PrivateKey
+	keyPEM []byte
+
+	mu       sync.Mutex
+	sessions map[uint32]*session
+	targets  []Instance
+	// retargeted is closed and replaced when the targets change.
+	retargeted chan struct{}
+	// load counts the sessions of each instance.
+	load map[Instance]int
+}
+
+// New returns a Relay without targets.
+func New(config Config) (*Relay, error) {
+	const keyBits = 2048
+	key, err := rsa.GenerateKey(rand.Reader, keyBits)
+	if err != nil {
+		return nil, fmt.Errorf("generate an RSA key: %w", err)
+	}
+	public, err := x509.MarshalPKIXPublicKey(key.Public())
+	if err != nil {
+		return nil, fmt.Errorf("encode the RSA key: %w", err)
+	}
+	config.TLS = config.TLS.Clone()
+	config.TLS.DynamicRecordSizingDisabled = true
+	return &Relay{
+		config: config, key: key, keyPEM: pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}),
+		sessions: map[uint32]*session{}, load: map[Instance]int{}, retargeted: make(chan struct{}),
+	}, nil
+}
+
+// SetTargets names the instances that get new and parked sessions. It does not affect other sessions.
+func (r *Relay) SetTargets(targets ...Instance) {
+	r.retarget(func([]Instance) []Instance { return slices.Clone(targets) })
+}
+
+func (r *Relay) retarget(change func([]Instance) []Instance) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	close(r.retargeted)
+	r.targets, r.retargeted = change(r.targets), make(chan struct{})
+}
+
+// Serve relays a session until it ends or the context is canceled, and closes the socket. The error is nil if either
+// side has simply left, and never has a password.
+func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
+	ctx, end := context.WithCancelCause(ctx)
+	defer end(nil)
+	context.AfterFunc(ctx, func() { _ = socket.Close() }) // nothing is waiting to be sent
+	s := &session{
+		relay: r, client: protocol.NewStream(socket), end: end, turn: make(chan struct{}, 1),
+		spawn: func(work func(context.Context)) { go work(ctx) },
+	}
+	if !r.admit(s) {
+		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this router accepts %d", r.config.MaxSessions))
+	}
+	defer r.remove(s)
+	err := s.serve(ctx)
+	if cause, is := errors.AsType[Cause](errors.Join(context.Cause(ctx), err)); is {
+		r.config.Closed(cause)
+		return cause
+	} else if _, is := errors.AsType[protocol.ServerError](err); is {
+		return err
+	}
+	return nil
+}
+
+// admit gives the session an ID that no server uses.
+func (r *Relay) admit(s *session) bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if len(r.sessions) >= r.config.MaxSessions {
+		return false
+	}
+	for s.id == 0 || r.sessions[s.id] != nil {
+		s.id = newID()
+	}
+	r.sessions[s.id] = s
+	return true
+}
+
+func (r *Relay) remove(s *session) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.assign(s, nil)
+	delete(r.sessions, s.id)
+}
+
+// assign needs the mutex. The instance may be nil.
+func (r *Relay) assign(s *session, to Instance) {
+	if s.instance != nil {
+		if r.load[s.instance]--; r.load[s.instance] == 0 {
+			delete(r.load, s.instance)
+		}
+	}
+	if s.instance, s.serverID = nil, 0; to != nil && r.sessions[s.id] == s {
+		s.instance = to
+		r.load[to]++
+	}
+}
+
+func (r *Relay) release(s *session) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.assign(s, nil)
+}
+
+// claim waits for a target, and assigns the session to the one with the fewest. A drain cannot miss it in between.
+func (r *Relay) claim(ctx context.Context, s *session) (Instance, error) { //nolint:ireturn // it is the caller's type
+	for {
+		var chosen Instance
+		r.mu.Lock()
+		if r.assign(s, nil); len(r.targets) > 0 {
+			chosen = slices.MinFunc(r.targets, func(a, b Instance) int { return cmp.Compare(r.load[a], r.load[b]) })
+			r.assign(s, chosen)
+		}
+		retargeted := r.retargeted
+		r.mu.Unlock()
+		if chosen != nil {
+			return chosen, nil
+		}
+		select {
+		case <-retargeted:
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
+}
+
+func (r *Relay) sessionsOf(i Instance) (list []*session) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	for _, s := range r.sessions {
+		if s.instance == i {
+			list = append(list, s)
+		}
+	}
+	return list
+}
+
+// Disconnect closes the sessions of an instance, for CauseFailure or CauseDeadline.
+func (r *Relay) Disconnect(i Instance, cause Cause) {
+	for _, s := range r.sessionsOf(i) {
+		s.end(cause)
+	}
+}
