@@ -129,8 +129,8 @@ func (w *world) expectScaleOut(name string) {
 	w.grow(name)
 }
 
-// compareAfterRestart has a pass open every table on servers that have opened none, and have full buffer pools. The pass
-// ends, or says that it waits for memory.
+// compareAfterRestart has a pass open every table on servers that have opened none, and have full buffer pools. The
+// pass ends, or says that it waits for memory.
 func (v *verifier) compareAfterRestart() {
 	for _, name := range v.ha.inSync {
 		v.instances[name].kill()

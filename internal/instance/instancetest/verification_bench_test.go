@@ -115,8 +115,8 @@ func (b verifyBench) number(pattern, text string) float64 {
 	return n
 }
 
-// longestWrites alternates writes with and without the comparison of their tables. Rows beside the written ones differ, so
-// that each comparison takes locks.
+// longestWrites alternates writes with and without the comparison of their tables. Rows beside the written ones differ,
+// so that each comparison takes locks.
 func (b verifyBench) longestWrites(row func(what, format string, values ...float64)) {
 	const comparisons = 10
 	b.fillTable("hot", "(id INT PRIMARY KEY, n INT)", "i, 0", 3000)

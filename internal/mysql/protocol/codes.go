@@ -42,7 +42,7 @@ const (
 	ReplyFile  = 0xfb
 	ReplyEOF   = 0xfe
 	ReplyError = 0xff
-	// These occur only during authentication.
+	// ReplyMoreData and the following occur only during authentication.
 	ReplyMoreData   = 0x01
 	ReplyNextFactor = 0x02
 	ReplyAuthSwitch = 0xfe

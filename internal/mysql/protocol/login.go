@@ -107,8 +107,8 @@ type Authentication struct {
 	keyRequested bool
 }
 
-// LogIn sends a Hello with a proof, and returns the server's OK packet. receive returns an error for an ERR packet or an
-// empty one.
+// LogIn sends a Hello with a proof, and returns the server's OK packet. receive returns an error for an ERR packet or
+// an empty one.
 func (a *Authentication) LogIn(hello Hello, send func([]byte) error, receive func() ([]byte, error)) (_ []byte, err error) {
 	hello.Plugin = CachingPlugin
 	if hello.Proof, err = a.begin(hello.Plugin); err != nil {

@@ -111,8 +111,8 @@ func (s *Stream) Next() (int, error) {
 	return s.unread, err
 }
 
-// Head returns the next bytes of the current packet, at most limit and HeadSize. They may be changed, and are valid until
-// the next read.
+// Head returns the next bytes of the current packet, at most limit and HeadSize. They may be changed, and are valid
+// until the next read.
 func (s *Stream) Head(limit int) ([]byte, error) { return s.in.Peek(min(s.unread, limit, HeadSize)) }
 
 // Take removes at most limit bytes from the current packet. Up to HeadSize, they are valid until the next read.
@@ -147,7 +147,7 @@ func (s *Stream) Receive(limit int) ([]byte, error) {
 // sent before Flush.
 func (s *Stream) Pass(to *Stream, prefix []byte, see func([]byte)) error {
 	size := len(prefix) + s.unread
-	if size != s.size() && max(size, s.size()) >= MaxPayload { // all later packets would have to be cut anew
+	if size != s.size() && max(size, s.size()) >= MaxPayload { // all later packets would have to be divided again
 		return ErrTooLarge
 	}
 	for {

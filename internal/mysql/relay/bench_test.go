@@ -5,7 +5,6 @@
 package relay
 
 import (
-	"fmt"
 	"os/exec"
 	"regexp"
 	"runtime"
@@ -85,6 +84,6 @@ func TestBenchmarkThroughput(t *testing.T) {
 		for range rounds {
 			direct, relayed = append(direct, rate(r.current, workload+" run")), append(relayed, rate(r.front, workload+" run"))
 		}
-		t.Log(fmt.Sprintf("%s: %.0f queries a second directly, and %.0f through the relay", workload, slices.Sorted(slices.Values(direct))[1], slices.Sorted(slices.Values(relayed))[1]))
+		t.Logf("%s: %.0f queries a second directly, and %.0f through the relay", workload, slices.Sorted(slices.Values(direct))[1], slices.Sorted(slices.Values(relayed))[1])
 	}
 }

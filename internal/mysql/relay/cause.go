@@ -10,9 +10,11 @@ import (
 )
 
 // Cause says why a session was closed instead of moved. It is a label of a metric.
-type Cause string
+type Cause string //nolint:errname // it is mainly a label
 
 // The causes.
+//
+//nolint:errname // they are mainly labels
 const (
 	// CauseFailure is a server that has failed, and CauseDeadline a statement or transaction that outlasted the drain.
 	CauseFailure  Cause = "failure"

@@ -32,8 +32,8 @@ type drain struct {
 	parking, attaching chan struct{}
 	// ended is closed when Drain returns.
 	ended chan struct{}
-	// isImpatient is true once a session that cannot move is closed.
-	isImpatient atomic.Bool
+	// isOverdue is true once a session that cannot move is closed.
+	isOverdue atomic.Bool
 
 	mu sync.Mutex
 	// open collects the IDs for the next call of Inspect, and calling is held during one.
@@ -48,9 +48,9 @@ type inspection struct {
 	states map[uint32]*sessions.State
 }
 
-// Drain moves the sessions of an instance that still answers, and returns when it has none. It removes the instance from
-// the targets once the idle sessions are parked, so that their number does not delay the others. The caller sets the
-// next targets, and afterwards either disconnects the sessions that are left at an error, or lets them stay.
+// Drain moves the sessions of an instance that still answers, and returns when it has none. It removes the instance
+// from the targets once the idle sessions are parked, so that their number does not delay the others. The caller sets
+// the next targets, and afterwards either disconnects the sessions that are left at an error, or lets them stay.
 func (r *Relay) Drain(ctx context.Context, from Instance) error {
 	d := &drain{
 		from: from, parking: make(chan struct{}, parkers), attaching: make(chan struct{}, attachers), ended: make(chan struct{}),
@@ -58,12 +58,12 @@ func (r *Relay) Drain(ctx context.Context, from Instance) error {
 	}
 	defer close(d.ended)
 	d.parkIdle(ctx, r.sessionsOf(from), longIdle)
-	for len(d.parking) > 0 && backoff.Sleep(ctx, pollInterval) { //nolint:revive // it only waits
+	for len(d.parking) > 0 && backoff.Sleep(ctx, pollInterval) {
 	}
 	r.retarget(func(targets []Instance) []Instance {
 		return slices.DeleteFunc(targets, func(i Instance) bool { return i == from })
 	})
-	defer time.AfterFunc(r.config.Patience, func() { d.isImpatient.Store(true) }).Stop()
+	defer time.AfterFunc(r.config.GracePeriod, func() { d.isOverdue.Store(true) }).Stop()
 	for {
 		left := r.sessionsOf(from)
 		if len(left) == 0 {
@@ -104,7 +104,7 @@ func (d *drain) isDue(s *session, idle time.Duration) bool {
 		return false
 	}
 	s.state.apply(&s.last)
-	return !s.state.inTransaction && (s.state.blocked == "" || d.isImpatient.Load())
+	return !s.state.inTransaction && (s.state.blocked == "" || d.isOverdue.Load())
 }
 
 // move takes a locked session.

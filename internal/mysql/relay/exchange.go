@@ -108,6 +108,7 @@ func (s *session) adaptTypes(st *statement, prefix []byte, size int) ([]byte, er
 	}
 	switch {
 	case err != nil || at == 0:
+		return prefix, nil //nolint:nilerr // the server refuses a malformed command
 	case types != nil:
 		st.types, st.lacksTypes = append(st.types[:0], types...), false
 	case st.lacksTypes:

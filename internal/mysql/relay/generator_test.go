@@ -117,7 +117,8 @@ func generate(random *rand.Rand, statements int) func(*twin) []byte {
 	return query(pick(random, patterns...))
 }
 
-// generateUse gives a statement a cursor always or never. MySQL 9.7 sends a malformed result if one had a cursor before.
+// generateUse gives a statement a cursor always or never. MySQL 9.7 sends a malformed result if one had a cursor
+// before.
 func generateUse(random *rand.Rand, index int) func(*twin) []byte {
 	const executions = 16
 	n, hasTypes := random.IntN(executions+4), random.IntN(2) == 0

@@ -36,12 +36,12 @@ func must(t *testing.T, err error) {
 }
 
 // startServer disables the engines that an instance does.
-func startServer(t *testing.T, flags ...string) *legacy.Server {
+func startServer(t *testing.T) *legacy.Server {
 	t.Helper()
-	s := legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Flags: append([]string{
+	s := legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Flags: []string{
 		"--disabled-storage-engines=MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE", "--log-bin-trust-function-creators",
 		"--local-infile", "--max-allowed-packet=1G", "--max-connections=5000",
-	}, flags...)})
+	}})
 	s.Exec(t, `CREATE DATABASE a; CREATE DATABASE b; CREATE DATABASE secret; CREATE ROLE reader; GRANT SELECT ON secret.* TO reader;
 		CREATE TABLE secret.t (n INT); CREATE USER app IDENTIFIED BY ?; GRANT ALL ON a.* TO app; GRANT ALL ON b.* TO app; GRANT reader TO app`, password)
 	return s
@@ -61,7 +61,7 @@ func instanceOf(t *testing.T, s *legacy.Server) *instance {
 	db, err := sql.Open("mysql", "root@unix("+s.Socket+")/")
 	must(t, err)
 	t.Cleanup(func() { _ = db.Close() })
-	return &instance{Reader: sessions.Reader{DB: db}, address: net.JoinHostPort(s.Host, strconv.Itoa(s.Port))}
+	return &instance{DB: db, address: net.JoinHostPort(s.Host, strconv.Itoa(s.Port))}
 }
 
 func (i *instance) Dial(ctx context.Context) (net.Conn, *tls.Config, error) {

@@ -35,7 +35,7 @@ func (s *session) park(ctx context.Context, d *drain) error {
 		cause = CauseUnknown
 	}
 	switch s.state.blocked = cause; {
-	case s.state.inTransaction || cause != "" && !d.isImpatient.Load():
+	case s.state.inTransaction || cause != "" && !d.isOverdue.Load():
 		return nil
 	case cause != "":
 		return cause
@@ -87,7 +87,8 @@ func (p *snapshot) readPrevious(b *server) (err error) {
 	return err
 }
 
-// readRest changes settings of the session, which is about to end. A timestamp is fixed if two statements have the same.
+// readRest changes settings of the session, which is about to end. A timestamp is fixed if two statements have the
+// same.
 func (p *snapshot) readRest(b *server, userVariables []string) error {
 	const own = 4
 	before, err := p.stopConversions(b)

@@ -37,8 +37,8 @@ type Config struct {
 	MaxSessions int
 	// HoldTimeout is how long a session waits for a target. LoginTimeout begins when it has one.
 	HoldTimeout, LoginTimeout time.Duration
-	// Patience is how long a drain waits for a session to release what cannot move.
-	Patience time.Duration
+	// GracePeriod is how long a drain waits for a session to release what cannot move.
+	GracePeriod time.Duration
 	// Moved and Closed are called concurrently, for each session that a change of server has affected.
 	Moved  func()
 	Closed func(Cause)

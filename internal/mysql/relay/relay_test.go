@@ -35,7 +35,7 @@ func TestRelay(t *testing.T) {
 		"no transaction fails or is doubled":               ledger,
 		"a cancel hits only its own session":               cancel,
 		"what cannot move is closed with its cause":        causes,
-		"a lock is waited for":                             patience,
+		"a lock is waited for":                             gracePeriod,
 		"an aborted drain returns the sessions":            abortedDrain,
 		"a failure during a move closes the session":       failureDuringMove,
 		"a session keeps the settings of its first server": keepsSettings,
@@ -45,6 +45,7 @@ func TestRelay(t *testing.T) {
 }
 
 func logins(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	s.Exec(t, `CREATE USER good IDENTIFIED BY 'p'; CREATE USER none_set; CREATE USER expired IDENTIFIED BY 'p' PASSWORD EXPIRE;
 		CREATE USER locked IDENTIFIED BY 'p' ACCOUNT LOCK; CREATE USER secure IDENTIFIED BY 'p' REQUIRE SSL;
@@ -74,6 +75,7 @@ func expectError(t *testing.T, err error, number uint16) {
 }
 
 func loginLimits(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s, func(c *Config) { c.MaxSessions, c.LoginTimeout, c.HoldTimeout = 1, time.Second, 500*time.Millisecond })
 	for want, packet := range map[uint16][]byte{errorTimeout: nil, errorTooLarge: {1, 0, 0xf0, 1}, errorBadHandshake: {1, 0, 0, 1, 'x'}} {
 		b, err := dial(t.Context(), r.front)
@@ -96,6 +98,7 @@ func loginLimits(t *testing.T, s *legacy.Server) {
 }
 
 func changeUser(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	s.Exec(t, "CREATE USER second IDENTIFIED BY 'p'; GRANT ALL ON b.* TO second")
 	c := r.front.logIn(t, basic|protocol.WithTLS)
@@ -116,6 +119,7 @@ func changeUser(t *testing.T, s *legacy.Server) {
 }
 
 func eitherSideEnds(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	idle := r.front.logIn(t, basic)
 	idle.exec("SET wait_timeout = 1")
@@ -132,6 +136,7 @@ func eitherSideEnds(t *testing.T, s *legacy.Server) {
 }
 
 func driverFeatures(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	conn, err := r.front.open(t, "app:"+password, "a?tls=skip-verify&maxAllowedPacket=1000000").Conn(t.Context())
 	must(t, err)
@@ -163,7 +168,8 @@ func transfer(ctx context.Context, conn *sql.Conn, id int64) error {
 	return errors.Join(err, tx.Commit())
 }
 
-// startLoad runs transfers in sessions that never reconnect. The result stops it, and returns their number and the longest.
+// startLoad runs transfers in sessions that never reconnect. The result stops it, and returns their number and the
+// longest.
 func (r *router) startLoad(clients int) (stop func() (int64, time.Duration)) {
 	db, longest := r.front.open(r.t, "app:"+password, "a?tls=skip-verify"), make([]time.Duration, clients)
 	var count atomic.Int64
@@ -192,6 +198,7 @@ func (r *router) startLoad(clients int) (stop func() (int64, time.Duration)) {
 }
 
 func ledger(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	const clients, switchovers = 8, 10
 	r := startRouter(t, s)
 	s.Exec(t, "CREATE TABLE a.ledger (id INT)")
@@ -207,6 +214,7 @@ func ledger(t *testing.T, s *legacy.Server) {
 }
 
 func cancel(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r, other := startRouter(t, s), startRouter(t, s)
 	victim := r.front.logIn(t, basic)
 	r.switchOver()
@@ -226,6 +234,7 @@ func cancel(t *testing.T, s *legacy.Server) {
 }
 
 func causes(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	s.Exec(t, "CREATE TABLE a.held (n INT); CREATE TABLE a.dropped (n INT); INSERT INTO a.held VALUES (1), (2)")
 	query := func(statements ...string) func(client) { return func(c client) { c.exec(statements...) } }
 	prepare := func(c client, text string) {
@@ -268,18 +277,20 @@ func causes(t *testing.T, s *legacy.Server) {
 	s.Exec(t, "ALTER USER app ACCOUNT UNLOCK")
 }
 
-func patience(t *testing.T, s *legacy.Server) {
-	r := startRouter(t, s, func(c *Config) { c.Patience = waitTimeout })
+func gracePeriod(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	r := startRouter(t, s, func(c *Config) { c.GracePeriod = waitTimeout })
 	c := r.front.logIn(t, basic)
-	c.exec("DO GET_LOCK('patience', 0)", "CREATE TEMPORARY TABLE brief (n INT)")
+	c.exec("DO GET_LOCK('gracePeriod', 0)", "CREATE TEMPORARY TABLE brief (n INT)")
 	finish := r.beginDrain()
-	c.expect("SELECT RELEASE_LOCK('patience')", "[1]")
+	c.expect("SELECT RELEASE_LOCK('gracePeriod')", "[1]")
 	c.exec("DROP TEMPORARY TABLE brief")
 	finish()
-	c.expect("SELECT IS_FREE_LOCK('patience')", "[1]")
+	c.expect("SELECT IS_FREE_LOCK('gracePeriod')", "[1]")
 }
 
 func abortedDrain(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	idle, busy := r.front.logIn(t, basic), r.front.logIn(t, basic)
 	idle.exec("SET @x = 1")
@@ -301,6 +312,7 @@ func abortedDrain(t *testing.T, s *legacy.Server) {
 }
 
 func failureDuringMove(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	c := r.front.logIn(t, basic)
 	id, calls := r.serverIDOn(r.current, c.greeting.ID), 0
@@ -319,6 +331,7 @@ func failureDuringMove(t *testing.T, s *legacy.Server) {
 }
 
 func keepsSettings(t *testing.T, s *legacy.Server) {
+	t.Helper()
 	r := startRouter(t, s)
 	c := r.front.logIn(t, basic)
 	c.exec("SET div_precision_increment = 4") // the default

@@ -84,7 +84,8 @@ func list[T uint32 | uint64](ids []T) string {
 	return string(text) + ")"
 }
 
-// readThreads counts every HANDLER statement as a lock, because FLUSH TABLES releases the lock of one that is still open.
+// readThreads counts every HANDLER statement as a lock, because FLUSH TABLES releases the lock of one that is still
+// open.
 func (r Reader) readThreads(ctx context.Context, threads map[uint64]*State) error {
 	var ids []uint64
 	for thread := range threads {
