@@ -129,7 +129,6 @@ type state struct {
 	measuresWaits bool // commit wait instrumentation is enabled
 	status        mysql.Status
 	memory        *role.Memory
-	nextMemory    role.Memory // what the next mysqld starts with
 	history       gtidHistory
 	phase         wire.State
 	why           string

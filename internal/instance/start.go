@@ -192,7 +192,7 @@ func (m *Manager) launch(rec marker.Record) error {
 // adoptServer makes s the server of this instance. It resets the catch-up target, because the new process may have
 // truncated transactions that were acknowledged after that target was read.
 func (m *Manager) adoptServer(s *mysqld.Server) {
-	m.server, m.answering, m.served, m.memory, m.applied = s, false, false, new(m.nextMemory), nil
+	m.server, m.answering, m.served, m.memory, m.applied = s, false, false, m.memory.Successor(), nil
 	m.offline, m.logs, m.status, m.mustClone = nil, logRotation{}, mysql.Status{}, false
 	m.measuresWaits, m.warmed, m.catchUpTarget = false, time.Time{}, nil
 	m.isolation.reset()
@@ -240,9 +240,8 @@ func (m *Manager) releaseServer() {
 	m.setDB(nil)
 	m.volume.Pause()
 	m.memory.DropBackupLock()
-	m.nextMemory = m.memory.Successor()
 	_ = m.server.DB.Close() // the server has exited
-	m.server, m.answering, m.memory, m.applied, m.recovery = nil, false, nil, nil, nil
+	m.server, m.answering, m.memory, m.applied, m.recovery = nil, false, m.memory.Successor(), nil, nil
 	m.wentDown(time.Now())
 	m.inbox.mu.Lock()
 	m.inbox.confirmed, m.inbox.started = false, false

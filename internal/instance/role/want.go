@@ -143,9 +143,10 @@ func (m *Memory) Barrier() (gtid.Set, bool) {
 	return *m.barrier, true
 }
 
-// Successor returns the memory for the next mysqld, which can be ready before the Service has changed.
-func (m *Memory) Successor() Memory {
-	return Memory{wasPrimary: m.wasPrimary || m.opened || m.demoted || !m.sweepAt.IsZero()}
+// Successor returns the memory for the next mysqld, which can be ready before the Service has changed. m is nil
+// before the first.
+func (m *Memory) Successor() *Memory {
+	return &Memory{wasPrimary: m != nil && (m.wasPrimary || m.opened || m.demoted || !m.sweepAt.IsZero())}
 }
 
 // Opened reports whether this process was opened to clients.
