@@ -129,17 +129,19 @@ func (w *world) expectScaleOut(name string) {
 	w.grow(name)
 }
 
-// compareAfterRestart has a pass open every table on servers that have opened none, and have full buffer pools. The
-// pass ends, or says that it waits for memory.
-func (v *verifier) compareAfterRestart() {
+// A pass opens every table on servers that have opened none. It ends, or says that it waits for memory.
+func TestLimitsHoldAPassOverTwentyThousandTables(t *testing.T) {
+	v := &verifier{world: tablesWorld(t, 2)}
+	v.createTables(*manyTables)
 	for _, name := range v.ha.inSync {
-		v.instances[name].kill()
-		v.instances[name].resize(1024)
-		v.instances[name].start()
+		n := v.instances[name]
+		n.kill()
+		v.must(os.Remove(n.setup.Paths.PIDFile())) // otherwise it starts with a reduced pool
+		n.start()
 		v.await(name, "it reports", func(*wire.Snapshot) bool { return true })
 	}
 	v.openAll()
-	v.commits("filling the pool", "TRUNCATE bulk", insertBulk(mycnf.DivideMemory(1<<30, nil).Pool>>20))
+	v.commits("filling the pool again", "TRUNCATE bulk", insertBulk(mycnf.DivideMemory(1<<30, nil).Pool>>20))
 	v.survives("a pass of the comparison", func(ctx context.Context) {
 		v.direct(&wire.VerificationOrder{Request: "all"})
 		for again := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-again {
@@ -153,6 +155,8 @@ func (v *verifier) compareAfterRestart() {
 		}
 		v.t.Errorf("the pass has not ended: %v", v.snapshot(v.ha.primary).GetVerification())
 	})
+	v.commits("writing after the pass", "INSERT INTO t1 (id) VALUES (1)")
+	v.t.Log("buffer pool:", v.instances["db-0"].variables("innodb_buffer_pool_size"))
 }
 
 func TestLimitsMakeRoomForTheFirstClone(t *testing.T) {
@@ -209,7 +213,6 @@ func TestLimitsHoldTwentyThousandTables(t *testing.T) {
 	}
 	w.expectScaleOut("db-2")
 	w.admin("db-2").expect("SELECT COUNT(*) FROM app.t0", "1")
-	v.compareAfterRestart()
 }
 
 func TestLimitsAbortALeaseWhenMemoryRunsOut(t *testing.T) {
