@@ -314,7 +314,7 @@ type ReplicationSpec struct {
 
 	// verifyInterval is the time between the starts of two passes that compare the replicas with the primary in the
 	// background, up to 8760h. The default is 24h. With 0s, they are compared only on request.
-	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('8760h')",message="verifyInterval must be between 0s and 8760h, for example 168h"
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('8760h')",message="verifyInterval must be between 0s and 8760h, in the units h, m or s, for example 168h"
 	// +optional
 	VerifyInterval *metav1.Duration `json:"verifyInterval,omitempty"`
 }

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a92a62016f6df379bb9b158d39e125d9cb55e32b9951ba60b0c7e4d63ec22aeb
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d30a946665e3027914b38be978afbbb7ce307f1180c4051636f67b437b8cb607
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:a92a62016f6df379bb9b158d39e125d9cb55e32b9951ba60b0c7e4d63ec22aeb
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d30a946665e3027914b38be978afbbb7ce307f1180c4051636f67b437b8cb607
   name: ""
 - image: docker.io/library/haproxy:3.2
   name: haproxy

@@ -2952,8 +2952,8 @@ spec:
                       background, up to 8760h. The default is 24h. With 0s, they are compared only on request.
                     type: string
                     x-kubernetes-validations:
-                    - message: verifyInterval must be between 0s and 8760h, for example
-                        168h
+                    - message: verifyInterval must be between 0s and 8760h, in the
+                        units h, m or s, for example 168h
                       rule: duration(self) >= duration('0s') && duration(self) <=
                         duration('8760h')
                 type: object

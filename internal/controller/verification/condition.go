@@ -66,7 +66,7 @@ func (v view) whyUnverified() string {
 
 // describe names a few objects of each replica, so that the command at its end fits into a condition.
 func (v view) describe(status mysqlv1.VerificationStatus) string {
-	const shownReplicas, shownObjects, maxObjects = 2, 3, 200
+	const shownReplicas, shownObjects, maxObjects, maxMessage = 2, 3, 200, 1000
 	var parts []string
 	current := v.current(status)
 	for _, d := range current[:min(len(current), shownReplicas)] {
@@ -79,18 +79,14 @@ func (v view) describe(status mysqlv1.VerificationStatus) string {
 	if more := len(current) - shownReplicas; more > 0 {
 		parts = append(parts, fmt.Sprintf("%d more are in status.verification", more))
 	}
-	return strings.Join(parts, ", and ") + ". " + v.remedy(status)
+	remedy := v.remedy(status)
+	return kube.Truncate(strings.Join(parts, ", and "), maxMessage-len(remedy)) + ". " + remedy
 }
 
 func (v view) remedy(status mysqlv1.VerificationStatus) string {
 	current, c := v.current(status), v.cluster
 	if at := slices.IndexFunc(current, isKept); at >= 0 {
-		why := "it has not been compared with this primary"
-		if r := v.replica(current[at].MemberStatus); r != nil {
-			why = v.obstacle(r)
-		}
-		return fmt.Sprintf("The data is kept, because %s. To replace it with the primary's, run: kubectl annotate --overwrite -n %s mysqlcluster %s %s=%s",
-			why, c.Namespace, c.Name, naming.AnnotationAccept, v.finding(status).ID)
+		return v.choice(status, current[at])
 	}
 	if slices.ContainsFunc(current, func(d mysqlv1.ReplicaDifference) bool { return d.Name == naming.StandbySite }) {
 		return "If this site's data is the right one, set spec.sites.rebuild at the standby"
@@ -99,5 +95,22 @@ func (v view) remedy(status mysqlv1.VerificationStatus) string {
 	if slices.ContainsFunc(current, isMember) && v.ha.MinInSync >= resources.Replicas(c) {
 		return "The repair waits, because writes need every instance; add one, or lower replication.minInSync"
 	}
-	return "The repair re-clones one replica at a time, while all other instances are in sync and the primary has the same MySQL series"
+	return "No action is needed: the operator re-clones one replica at a time, as soon as all other instances are in sync and have the same MySQL series"
+}
+
+// choice explains the two ways out for a replica whose data is kept.
+func (v view) choice(status mysqlv1.VerificationStatus, kept mysqlv1.ReplicaDifference) string {
+	c, id, why := v.cluster, v.finding(status).ID, "it has not been compared with this primary"
+	if r := v.replica(kept.MemberStatus); r != nil {
+		why = v.obstacle(r)
+	}
+	text := "The data is kept, and serves no reads, because " + why + ". "
+	if given := c.Annotations[naming.AnnotationAccept]; strings.HasPrefix(given, findingKind+"-") {
+		text += "The annotation's value is not for these differences. "
+	}
+	if !naming.IsReadReplica(c.Name, kept.Name) {
+		text += "If " + kept.Name + " is right, promote it with --force. "
+	}
+	return text + fmt.Sprintf("If the primary is right, discard the replicas' data: kubectl annotate --overwrite -n %s mysqlcluster %s %s=%s",
+		c.Namespace, c.Name, naming.AnnotationAccept, id)
 }

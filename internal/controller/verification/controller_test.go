@@ -210,6 +210,7 @@ func TestDataIsKeptUntilTheUserAcceptsExactlyWhatWasFound(t *testing.T) {
 	}
 	accept()
 	f.report.Replicas[1].Differences = append(f.report.Replicas[1].Differences, "table u: missing")
+	f.reconcile(mysqlv1.ReasonReplicaDiffers, "value is not for these differences. If db-1 is right, promote it")
 	accept()
 	f.expect("db-1", true, false)
 	f.reconcile(mysqlv1.ReasonReplicaDiffers, "one replica at a time")

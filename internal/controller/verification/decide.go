@@ -24,6 +24,7 @@ const (
 	endedKept = 24 * time.Hour
 	// The limits of the status.
 	maxDifferences, maxText = 48, 512
+	findingKind             = "replicas"
 	// backgroundPercent is the step in which the progress of a pass is written.
 	backgroundPercent = 10
 )
@@ -166,7 +167,7 @@ func (v view) finding(status mysqlv1.VerificationStatus) finding.Finding {
 	if facts == nil {
 		return finding.Finding{}
 	}
-	return finding.New("replicas", "", append(facts, v.ha.Primary)...)
+	return finding.New(findingKind, "", append(facts, v.ha.Primary)...)
 }
 
 func (v view) decideRepairs(status *mysqlv1.VerificationStatus) (list []events.Event) {

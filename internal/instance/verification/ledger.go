@@ -269,11 +269,11 @@ func (l *ledger) obstacle(r *record) string {
 	for _, f := range r.Findings {
 		switch witness := l.record(f.Witness); {
 		case f.Verdict.Kind == generatedDiffer:
-			return "MySQL computes generated columns again on a replica, so the difference can return with any write"
+			return "a generated column depends on the session, so the difference can return with any write; change the column first (see docs/verification.md)"
 		case f.Verdict.isDifference() && f.Inherited:
 			return "the primary differed from its predecessor, so it may be the wrong copy"
 		case f.Verdict.isDifference() && (witness == nil || witness.differs() || witness.Name == l.Primary.Name):
-			return "no independent instance is known to agree with the primary, which may be the wrong copy after a failover"
+			return "no replica with its own copy of the data agrees with the primary, so the primary may be the wrong copy"
 		}
 	}
 	return ""

@@ -261,7 +261,7 @@ func TestRequestIsIncompleteWithoutTheCurrentDataOfEachReplica(t *testing.T) {
 	m.order = &wire.VerificationOrder{Request: "two"}
 	m.run(1)
 	m.clone("r")
-	if m.run(100); !strings.HasPrefix(m.ledger.Incomplete, "r has got its data after") {
+	if m.run(100); !strings.HasPrefix(m.ledger.Incomplete, "r was cloned during") {
 		t.Errorf("incomplete: %q", m.ledger.Incomplete)
 	}
 }

@@ -114,7 +114,7 @@ func (l *ledger) omission(order *wire.VerificationOrder) string {
 		}
 	}
 	if r := find(l.replicas(), func(r *record) bool { return r.Request != l.Request }); r != nil {
-		return r.Name + " has got its data after the request"
+		return r.Name + " was cloned during the comparison; run the command again"
 	}
 	return ""
 }

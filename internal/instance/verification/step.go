@@ -194,7 +194,7 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 // noteMissing fails a request for a table that no instance has.
 func (l *leader) noteMissing(t *task) {
 	if t.Pace == requested && t.scope != (scope{}) && l.order.Load().GetTable() != "" {
-		l.ledger.Incomplete = t.Object.String() + " does not exist"
+		l.ledger.Incomplete = t.Object.String() + " does not exist; check its name, or omit --table to compare a view"
 	}
 }
 

@@ -39,11 +39,18 @@ func Command(open cli.Opener) *cobra.Command {
 		Short: "Compare the replicas with the primary",
 		Long: `Compare the rows, definitions and accounts of every replica with the primary's now, and show the progress.
 
-All instances keep serving. Unlike the pass in the background, this reads at full speed, which takes up to one CPU on
-each instance. The command fails if a replica differs, or could not be compared completely. Interrupting it does not stop
-the comparison; to slow that down, remove the annotation ` + naming.AnnotationVerify + `.`,
+Unlike the pass in the background, this reads at full speed, which takes up to one CPU on each instance. The command
+fails if a replica differs, or could not be compared completely. A replica that differs stops serving reads, and is
+re-cloned at once if another one agrees with the primary. Interrupting the command does not stop the comparison; to slow
+that down, remove the annotation ` + naming.AnnotationVerify + `.`,
 		Example: `  kubectl mysql verify my-cluster
   kubectl mysql verify my-cluster --table shop.orders`,
+		PreRunE: func(command *cobra.Command, _ []string) error {
+			if o.table == "" && command.Flags().Changed("table") {
+				return errors.New("--table is empty; give DATABASE.TABLE, or omit it to compare everything")
+			}
+			return nil
+		},
 		RunE: open.OnCluster(o.run),
 	}
 	command.Flags().StringVar(&o.table, "table", "", "Compare only DATABASE.TABLE. Put a name that has a dot in backticks.")
@@ -67,6 +74,8 @@ func (o *options) request(c *mysqlv1.MySQLCluster) (mysqlv1.VerifyRequest, error
 		}
 	}
 	switch {
+	case !cli.HAStatus(c).Bootstrapped:
+		return r, errors.New(c.Name + " is still starting; wait until it is Ready")
 	case len(c.Status.Instances)+len(c.Status.ReadReplicas) < 2 && cli.Condition(c, mysqlv1.ConditionReplicasVerified).Reason == "":
 		return r, errors.New(c.Name + " has no replica to compare with its primary")
 	case c.Status.ScalingStep().Hibernates():

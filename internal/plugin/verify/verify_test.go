@@ -53,10 +53,15 @@ func TestVerifyFailsUnlessEverythingWasEqual(t *testing.T) {
 		"one that was repaired":  {status: differs(new(metav1.NewTime(plugintest.Now))), out: "other rows", fails: "no longer does"},
 		"a replica was away":     {status: mysqlv1.VerificationStatus{Incomplete: "it lags"}, fails: "incomplete: it lags"},
 		"a name without its dot": {table: "orders", fails: "is not DATABASE.TABLE"},
+		"an empty name":          {fails: "is empty"},
 		"a system table":         {table: "mysql.user", fails: "omit --table"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := plugintest.Plugin{Command}.Run(t, answers(c.status), []client.Object{plugintest.Healthy()}, "", "verify", "orders", "--table", c.table)
+			arguments := []string{"verify", "orders"}
+			if c.table != "" || c.fails == "is empty" {
+				arguments = append(arguments, "--table", c.table)
+			}
+			r := plugintest.Plugin{Command}.Run(t, answers(c.status), []client.Object{plugintest.Healthy()}, "", arguments...)
 			if plugintest.MustContain(t, r.Out, c.out); (r.Err != nil) != (c.fails != "") || !strings.Contains(fmt.Sprint(r.Err), c.fails) {
 				t.Errorf("the error is %v, want %q", r.Err, c.fails)
 			}
