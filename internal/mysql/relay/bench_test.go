@@ -58,7 +58,7 @@ func memoryInUse() float64 {
 	return float64(m.HeapAlloc + m.StackInuse)
 }
 
-// TestBenchmarkThroughput alternates between the server and the relay, over TLS.
+// TestBenchmarkThroughput alternates between the server and the relay.
 func TestBenchmarkThroughput(t *testing.T) {
 	const rounds = 3
 	s := startServer(t)
