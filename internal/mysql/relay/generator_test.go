@@ -8,6 +8,7 @@ import (
 	"flag"
 	"fmt"
 	"math/rand/v2"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -29,7 +30,7 @@ var patterns = []string{
 	"SELECT 1 / 3, MONTHNAME('2020-03-01'), FROM_UNIXTIME(0), @@timestamp < 2000, DATABASE(), CURRENT_ROLE(), LAST_INSERT_ID(), \"quoted\"",
 	"{BEGIN|COMMIT|COMMIT|ROLLBACK}",
 	"{USE a|use `b`|/* c */ USE b;|USE missing|DO 1; USE b}",
-	"{SET ROLE reader|SET ROLE NONE|SELECT * FROM secret.t}",
+	"{SET ROLE reader; USE a|SET ROLE NONE; USE b|SELECT * FROM secret.t}", // MySQL 8.0.32 loses privileges without the USE
 	"INSERT INTO t (n) VALUES {(1)|(2), (3)|('x')|(1.5)}",
 	"{UPDATE t SET n = n + 1 WHERE id > 0|DELETE FROM t WHERE id = 1|SELECT * FROM t|SELECT SQL_CALC_FOUND_ROWS * FROM t LIMIT 1|SELECT missing|nonsense|DO 1 / 0|CALL p()}",
 	"{SELECT ROW_COUNT()|SELECT FOUND_ROWS()|SHOW WARNINGS|SELECT @@warning_count|SHOW COUNT(*) ERRORS|GET DIAGNOSTICS @x = NUMBER}",
@@ -84,14 +85,40 @@ func (w *twin) send(command []byte) (packets []string, _ error) {
 		} else if before == atPrepared && !r.failed {
 			w.statements = append(w.statements, r.statement)
 			clear(packet[1:5])
-		} else if r.failed && command[0] >= protocol.CommandExecute && !strings.Contains(string(packet), "router") {
-			packet = packet[:3] // the message may have the ID
-		} else if command[0] == protocol.CommandInitDB && !r.failed {
-			clear(packet[5:7]) // MySQL counts the warnings of an earlier statement here
+		} else if r.hasStatus && !r.failed && (r.isOver() || r.phase == atResult) {
+			packet = w.withoutLeftovers(command[0], packet)
 		}
 		packets = append(packets, string(packet))
 	}
+	if len(packets) == 1 && strings.HasPrefix(packets[0], unknownStatement) { // the message has the ID, also in SHOW ERRORS
+		_, err := w.query("DO 0")
+		return []string{unknownStatement}, err
+	}
+	if r.failed && command[0] == protocol.CommandFetch && !strings.Contains(packets[0], "router") {
+		_, err := w.query("DO 0")
+		return []string{packets[0][:3]}, err
+	}
 	return packets, nil
+}
+
+// unknownStatement begins error 1243.
+const unknownStatement = "\xff\xdb\x04"
+
+// withoutLeftovers removes what an OK or EOF packet repeats from earlier commands; see ADR 0102.
+func (w *twin) withoutLeftovers(command byte, packet []byte) []byte {
+	const stateChanged = 0x40
+	warnings := len(packet) - 4
+	if len(packet) > 5 {
+		warnings = 5
+	}
+	if command != protocol.CommandQuery && command != protocol.CommandExecute {
+		clear(packet[warnings : warnings+2])
+	}
+	if database := regexp.MustCompile("\x00\x04\x01\x02\x01[ab]$").Find(packet); len(packet) == 7+len(database) && database != nil {
+		packet[4] &^= stateChanged
+		return packet[:7]
+	}
+	return packet
 }
 
 // generate returns a command for each twin.

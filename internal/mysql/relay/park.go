@@ -4,6 +4,7 @@ package relay
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -43,8 +44,8 @@ func (s *session) park(ctx context.Context, d *drain) error {
 	s.pause()
 	limit(s.server.Stream, moveTimeout)
 	parked := &snapshot{drain: d, settings: settings{variables: known}}
-	if parked.readPrevious(s.server) != nil || parked.readRest(s.server, userVariables) != nil || parked.readNextTransaction(ctx, s.server) != nil {
-		return CauseUnknown
+	if err := parked.read(ctx, s.server, userVariables); err != nil {
+		return err
 	}
 	if !s.state.database.isKnown {
 		*s.state.database = database{parked.database, true}
@@ -70,6 +71,18 @@ func (s *session) check(ctx context.Context, d *drain) (userVariables []string, 
 		return nil, cause
 	}
 	return state.UserVariables, obstacle(state)
+}
+
+// read returns a Cause. Results in a character set that does not extend ASCII show the hidden one of a numeric
+// variable.
+func (p *snapshot) read(ctx context.Context, b *server, userVariables []string) error {
+	if p.readPrevious(b) != nil || p.readRest(b, userVariables) != nil || p.readNextTransaction(ctx, b) != nil {
+		return CauseUnknown
+	}
+	if len(userVariables) > 0 && slices.Contains([]string{`"ucs2"`, `"utf16"`, `"utf16le"`, `"utf32"`}, p.settings.value("character_set_results")) {
+		return CauseUserVariable
+	}
+	return nil
 }
 
 // readPrevious must be the first statement. The casts keep character_set_results from converting the values.
