@@ -142,8 +142,8 @@ func TestLimitsHoldAPassOverTwentyThousandTables(t *testing.T) {
 	}
 	v.openAll()
 	v.commits("filling the pool again", "TRUNCATE bulk", insertBulk(mycnf.DivideMemory(1<<30, nil).Pool>>20))
+	v.direct(&wire.VerificationOrder{Request: "all"})
 	v.survives("a pass of the comparison", func(ctx context.Context) {
-		v.direct(&wire.VerificationOrder{Request: "all"})
 		for again := time.Tick(100 * time.Millisecond); ctx.Err() == nil; <-again {
 			r := v.snapshot(v.ha.primary).GetVerification()
 			waits := len(r.GetReplicas()) > 0 && strings.Contains(r.GetReplicas()[0].GetWaiting(), "short of memory")

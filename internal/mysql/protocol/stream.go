@@ -18,8 +18,8 @@ const (
 	headerSize = 4
 	// HeadSize is the most that Head returns. A Stream keeps a buffer of this size while it is idle.
 	HeadSize = 8 << 10
-	// flushSize is the size of two TLS records.
-	flushSize = 32 << 10
+	// flushSize nearly fills two TLS records, and is the most that Go allocates as a small object.
+	flushSize = 32<<10 - 8
 )
 
 // ErrTooLarge means that a payload exceeds a limit.

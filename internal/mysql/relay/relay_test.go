@@ -9,7 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"runtime"
+	"runtime/metrics"
 	"slices"
 	"strings"
 	"sync"
@@ -345,8 +345,7 @@ func keepsSettings(t *testing.T, s *legacy.Server) {
 func TestLargePacketsPassInBoundedMemory(t *testing.T) {
 	c := startRouter(t, startServer(t)).front.logIn(t, basic|protocol.DeprecateEOF)
 	chunk := bytes.Repeat([]byte{'0'}, protocol.MaxPayload)
-	var before, after runtime.MemStats
-	runtime.ReadMemStats(&before)
+	before := largeAllocations()
 	// The statement fills two packets exactly, so an empty one follows.
 	const start, end = "\x03SELECT '", "' AS v"
 	for _, part := range [][]byte{
@@ -369,7 +368,14 @@ func TestLargePacketsPassInBoundedMemory(t *testing.T) {
 		t.Errorf("the packets have %d bytes, want a row of %d", sizes, want)
 	}
 	c.expect("SELECT 1", "[1]")
-	if runtime.ReadMemStats(&after); after.TotalAlloc-before.TotalAlloc > 4<<20 {
-		t.Errorf("%d MiB were allocated for 64 MiB", (after.TotalAlloc-before.TotalAlloc)>>20)
+	if count := largeAllocations() - before; count > 0 {
+		t.Errorf("%d objects of more than 32 KiB were allocated", count)
 	}
+}
+
+func largeAllocations() uint64 {
+	sample := []metrics.Sample{{Name: "/gc/heap/allocs-by-size:bytes"}}
+	metrics.Read(sample)
+	counts := sample[0].Value.Float64Histogram().Counts
+	return counts[len(counts)-1]
 }
