@@ -17,7 +17,7 @@ const (
 	messageAnnotations      = "the annotation prefix mysql.keelson.dev/ is reserved for the operator"
 
 	messageMaxAckDelay       = "maxAckDelay must be between 2s and 1h, for example 5s"
-	messageVerifyInterval    = "verifyInterval must be between 0s and 8760h, for example 168h"
+	messageVerifyInterval    = "verifyInterval must be between 0s and 8760h, in the units h, m or s, for example 168h"
 	messageMaxLag            = "maxLag must be between 1s and 24h, for example 30s"
 	messageFailoverDelay     = "delay must be between 0s and 1h, for example 10s"
 	messageMaxCatchUpTime    = "maxCatchUpTime must be between 2s and 10m, for example 5s"
