@@ -32,7 +32,7 @@ func series(lines ...string) []string { return lines }
 
 func TestAlertsFireWhenTheyShould(t *testing.T) {
 	all, scenarios := rules(t), map[string][]scenario{}
-	for _, more := range []map[string][]scenario{availability(), capacity(), catchUp(), operation(), autopilot(), backups(), imports(), sites(), verification()} {
+	for _, more := range []map[string][]scenario{availability(), capacity(), catchUp(), operation(), autopilot(), backups(), imports(), sites(), verification(), router()} {
 		maps.Copy(scenarios, more)
 	}
 	for _, r := range all {

@@ -50,7 +50,7 @@ func TestMetricsExist(t *testing.T) {
 	for _, r := range rules(t) {
 		all = append(all, r.Expr)
 	}
-	metric := regexp.MustCompile(`\b(mysql_(?:instance|operator|workload|query)_\w+?)(?:_bucket|_count)?\b`)
+	metric := regexp.MustCompile(`\b(mysql_(?:instance|operator|workload|query|router)_\w+?)(?:_bucket|_count)?\b`)
 	for _, match := range metric.FindAllStringSubmatch(strings.Join(all, "\n"), -1) {
 		if !strings.Contains(page, "`"+match[1]+"`") {
 			t.Errorf("docs/reference/metrics.md has no %s", match[1])

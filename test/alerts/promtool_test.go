@@ -73,6 +73,7 @@ type object = map[string]any
 //
 //	POD0, POD1, POD2  an instance of shop/db
 //	READER            a read replica of shop/db
+//	ROUTER            a router pod of shop/db
 //	OTHER             an instance of another cluster
 //	CLUSTER           the operator's series about shop/db
 //	OPERATOR          any series of the operator
@@ -81,6 +82,7 @@ func testGroup(name string, lines []string) object {
 	labels := strings.NewReplacer(
 		"POD0", `job="shop/db",pod="db-0"`, "POD1", `job="shop/db",pod="db-1"`, "POD2", `job="shop/db",pod="db-2"`,
 		"READER", `job="shop/db",pod="db--read-0",mysql_keelson_dev_role="read-replica"`, "OTHER", `job="test/db",pod="db-0"`,
+		"ROUTER", `job="shop/db.router",pod="db-router-a"`,
 		"CLUSTER", operator+`,exported_namespace="shop",cluster="db"`, "OPERATOR", operator)
 	input := make([]object, 0, len(lines))
 	for _, line := range lines {

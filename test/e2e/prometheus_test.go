@@ -58,7 +58,7 @@ func startPrometheus(t *testing.T, clusters ...*mysqlv1.MySQLCluster) *prometheu
 	monitors := make([]*unstructured.Unstructured, 0, len(clusters))
 	for _, c := range clusters {
 		in := resources.Input{Cluster: read(t, c)}
-		monitors = append(monitors, resources.PodMonitor(in))
+		monitors = append(monitors, resources.PodMonitor(in), resources.RouterPodMonitor(in))
 		must(t, replaceJSON(filepath.Join(dir, "rules-of-"+c.Name+".json"), resources.PrometheusRule(in).Object["spec"]))
 	}
 	text, err := os.ReadFile("../../config/prometheus/alerts.yaml")

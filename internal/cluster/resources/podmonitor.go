@@ -20,6 +20,16 @@ func PodMonitor(in Input) *unstructured.Unstructured {
 	})
 }
 
+// RouterPodMonitor returns the PodMonitor that scrapes the router pods. Prometheus names a job after its PodMonitor, so
+// queries about the instances do not select these pods.
+func RouterPodMonitor(in Input) *unstructured.Unstructured {
+	return monitoringObject(in, "PodMonitor", naming.RouterPodMonitor(in.Cluster.Name), map[string]any{
+		"selector":            map[string]any{"matchLabels": map[string]any{naming.LabelRouterOf: in.Cluster.Name}},
+		"podMetricsEndpoints": []any{map[string]any{"port": naming.PortNameMetrics}},
+		"podTargetLabels":     []any{naming.LabelRouterOf},
+	})
+}
+
 // MonitoringMetadata returns what the monitoring objects inherit: spec.inheritedMetadata, overridden by the valid
 // entries of spec.monitoring.labels.
 func MonitoringMetadata(cluster *mysqlv1.MySQLCluster) Metadata {

@@ -45,6 +45,7 @@ func wantsAlert(cluster *mysqlv1.MySQLCluster, a monitoring.Alert) bool {
 
 func monitored(cluster *mysqlv1.MySQLCluster) monitoring.Cluster {
 	out := monitoring.Cluster{Namespace: cluster.Namespace, Name: cluster.Name, Replicas: Replicas(cluster)}
+	out.HasRouter = cluster.Spec.Router != nil
 	if lag := cluster.Spec.Replication.MaxLag; lag != nil {
 		out.MaxLag = lag.Duration
 	}

@@ -1104,6 +1104,190 @@ data:
               "legendFormat": "lag"
             }
           ]
+        },
+        {
+          "id": 38,
+          "type": "row",
+          "title": "Router",
+          "gridPos": {
+            "x": 0,
+            "y": 92,
+            "w": 24,
+            "h": 1
+          }
+        },
+        {
+          "id": 39,
+          "type": "timeseries",
+          "title": "Router sessions",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 93,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (port) (mysql_router_sessions{job=\"${namespace}/${cluster}.router\"})",
+              "legendFormat": "{{port}}"
+            }
+          ]
+        },
+        {
+          "id": 40,
+          "type": "timeseries",
+          "title": "Use of the session limit",
+          "description": "A router pod refuses new connections at 100%.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 93,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "percentunit"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (pod) (mysql_router_sessions{job=\"${namespace}/${cluster}.router\"}) / max by (pod) (mysql_router_max_sessions{job=\"${namespace}/${cluster}.router\"})",
+              "legendFormat": "{{pod}}"
+            }
+          ]
+        },
+        {
+          "id": 41,
+          "type": "timeseries",
+          "title": "Instances that get new sessions",
+          "description": "Each router pod should have one for writes.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 93,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "max by (pod, port) (mysql_router_targets{job=\"${namespace}/${cluster}.router\"})",
+              "legendFormat": "{{pod}} {{port}}"
+            }
+          ]
+        },
+        {
+          "id": 42,
+          "type": "timeseries",
+          "title": "Moved sessions",
+          "description": "Sessions that continued on another instance.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 101,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (port) (increase(mysql_router_moved_sessions_total{job=\"${namespace}/${cluster}.router\"}[$__rate_interval]))",
+              "legendFormat": "{{port}}"
+            }
+          ]
+        },
+        {
+          "id": 43,
+          "type": "timeseries",
+          "title": "Closed sessions",
+          "description": "Sessions that the router closed instead of moving them, by cause.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 8,
+            "y": 101,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "short"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "sum by (cause) (increase(mysql_router_closed_sessions_total{job=\"${namespace}/${cluster}.router\"}[$__rate_interval]))",
+              "legendFormat": "{{cause}}"
+            }
+          ]
+        },
+        {
+          "id": 44,
+          "type": "timeseries",
+          "title": "Wait for an instance",
+          "description": "The 99th percentile of the waits of logins and commands.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 16,
+            "y": 101,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
+              "expr": "histogram_quantile(0.99, sum by (port, le) (rate(mysql_router_wait_seconds_bucket{job=\"${namespace}/${cluster}.router\"}[$__rate_interval]))) \u003e= 0 or 0 * sum by (port) (mysql_router_wait_seconds_count{job=\"${namespace}/${cluster}.router\"})",
+              "legendFormat": "{{port}}"
+            }
+          ]
         }
       ]
     }

@@ -69,6 +69,7 @@ func TestMonitoringIsCreatedOnceItsAPIsExist(t *testing.T) {
 		}
 	}
 	e.checkMonitoringFollowsSpec()
+	e.checkRouterMonitorFollowsSpec()
 	t.Cleanup(func() {
 		if err := <-ended; err != nil {
 			t.Error(err)
@@ -95,6 +96,20 @@ func (e *env) checkMonitoringFollowsSpec() {
 			if got := object.GetLabels()["scraper"]; got != given.Labels["scraper"] || !metav1.IsControlledBy(object, in.Cluster) {
 				e.t.Errorf("%T has the label %q and the owners %v with %+v", object, got, object.GetOwnerReferences(), given)
 			}
+		}
+	}
+}
+
+// checkRouterMonitorFollowsSpec sets and removes spec.router.
+func (e *env) checkRouterMonitorFollowsSpec() {
+	e.t.Helper()
+	monitor := resources.RouterPodMonitor(resources.Input{Cluster: e.get()})
+	for _, router := range []*mysqlv1.RouterSpec{nil, {}, nil} {
+		e.editAndSettle(func(s *mysqlv1.MySQLClusterSpec) { s.Router = router })
+		err := e.api.Get(e.t.Context(), client.ObjectKeyFromObject(monitor), emptyOfKind(monitor))
+		e.must(client.IgnoreNotFound(err))
+		if exists := err == nil; exists != (router != nil) {
+			e.t.Errorf("the router's PodMonitor exists: %t, with spec.router %v", exists, router)
 		}
 	}
 }

@@ -144,10 +144,10 @@ func desiredStatefulSet(s *scope) (*appsv1ac.StatefulSetApplyConfiguration, erro
 }
 
 // +kubebuilder:rbac:groups="",resources=configmaps,verbs=create;get;list;patch;watch
-// +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;get;list;patch;watch
+// +kubebuilder:rbac:groups=monitoring.coreos.com,resources=podmonitors,verbs=create;delete;get;list;patch;watch
 // +kubebuilder:rbac:groups=monitoring.coreos.com,resources=prometheusrules,verbs=create;get;list;patch;watch
 
-// reconcileMonitoring writes the dashboard, and the PodMonitor and the PrometheusRule if their APIs are installed. The
+// reconcileMonitoring writes the dashboard, and the PodMonitors and the PrometheusRule if their APIs are installed. The
 // alerts are created when the primary first opens, so that a new cluster pages no one while it bootstraps.
 func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Outcome {
 	dashboard, failed := resources.Dashboard(s.in)
@@ -156,6 +156,11 @@ func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Out
 	}
 	if r.Monitoring() {
 		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PodMonitor(s.in)))
+		if router := resources.RouterPodMonitor(s.in); s.cluster.Spec.Router != nil {
+			failed = errors.Join(failed, r.applyMonitoring(ctx, s, router))
+		} else {
+			failed = errors.Join(failed, kube.DeleteOwned(ctx, r.Client, s.cluster, router.GetName(), emptyOfKind(router)))
+		}
 	}
 	if r.Alerting() && s.ha().Opened {
 		failed = errors.Join(failed, r.applyMonitoring(ctx, s, resources.PrometheusRule(s.in)))
@@ -163,9 +168,15 @@ func (r *Reconciler) reconcileMonitoring(ctx context.Context, s *scope) kube.Out
 	return kube.From(failed)
 }
 
+// emptyOfKind returns an empty object with the kind of like.
+func emptyOfKind(like *unstructured.Unstructured) *unstructured.Unstructured {
+	out := &unstructured.Unstructured{}
+	out.SetGroupVersionKind(like.GroupVersionKind())
+	return out
+}
+
 func (r *Reconciler) applyMonitoring(ctx context.Context, s *scope, want *unstructured.Unstructured) error {
-	live := &unstructured.Unstructured{}
-	live.SetGroupVersionKind(want.GroupVersionKind())
+	live := emptyOfKind(want)
 	switch err := r.Client.Find(ctx, client.ObjectKeyFromObject(want), live); {
 	case err == nil:
 		if !kube.IsManaged(live, naming.OwnerCluster) {

@@ -91,6 +91,10 @@ func NetworkPolicy(cluster string) string { return cluster }
 // PodMonitor returns the name of the PodMonitor.
 func PodMonitor(cluster string) string { return cluster }
 
+// RouterPodMonitor returns the name of the router's PodMonitor. It has a dot, because a cluster named <cluster>-router
+// would use that name for its own.
+func RouterPodMonitor(cluster string) string { return cluster + ".router" }
+
 // PrometheusRule returns the name of the PrometheusRule.
 func PrometheusRule(cluster string) string { return cluster }
 

@@ -49,12 +49,14 @@ type Cluster struct {
 	MaxCatchUpTime time.Duration
 	// MaxVolumeBytes is the size up to which the volumes expand automatically, or 0.
 	MaxVolumeBytes int64
+	// HasRouter is true if spec.router is set.
+	HasRouter bool
 }
 
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
 	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.catchUpAlerts(), c.operationAlerts(), c.autopilotAlerts(),
-		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts(), c.verificationAlerts())
+		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts(), c.verificationAlerts(), c.routerAlerts())
 }
 
 // Names returns the names of alerts.

@@ -93,7 +93,7 @@ func SharedDashboard() Dashboard {
 	selector := func(name, label, values string) Variable {
 		return Variable{Name: name, Type: "query", Label: label, Datasource: datasource(), Query: values, Refresh: refreshOnTimeChange, Sort: 1}
 	}
-	return dashboard("MySQL clusters", "keelson-mysql-clusters",
+	return dashboard("MySQL clusters", "keelson-mysql-clusters", rows(true),
 		selector("namespace", "Namespace", "label_values(mysql_instance_up, namespace)"),
 		selector("cluster", "Cluster", `label_values(mysql_instance_up{namespace="${namespace}"}, mysql_keelson_dev_cluster)`))
 }
@@ -102,7 +102,7 @@ func SharedDashboard() Dashboard {
 // dashboards that share either.
 func (c Cluster) Dashboard() Dashboard {
 	const hidden = 2
-	return dashboard("MySQL "+c.id(), c.DashboardUID(),
+	return dashboard("MySQL "+c.id(), c.DashboardUID(), rows(c.HasRouter),
 		Variable{Name: "namespace", Type: "constant", Query: c.Namespace, Hide: hidden},
 		Variable{Name: "cluster", Type: "constant", Query: c.Name, Hide: hidden})
 }
@@ -115,13 +115,13 @@ func (c Cluster) DashboardUID() string {
 
 func datasource() Datasource { return Datasource{Type: "prometheus", UID: "${datasource}"} }
 
-func dashboard(title, uid string, variables ...Variable) Dashboard {
+func dashboard(title, uid string, content []row, variables ...Variable) Dashboard {
 	source := Variable{Name: "datasource", Type: "datasource", Label: "Data source", Query: "prometheus"}
 	return Dashboard{
 		Title: title, UID: uid, Tags: []string{"mysql"}, SchemaVersion: schemaVersion, Editable: true, Refresh: "30s",
 		Time:       map[string]string{"from": "now-1h", "to": "now"},
 		Templating: Templating{List: append([]Variable{source}, variables...)},
-		Panels:     layOut(rows()),
+		Panels:     layOut(content),
 	}
 }
 

@@ -3,6 +3,7 @@
 package monitoring
 
 import (
+	"slices"
 	"strings"
 	"testing"
 )
@@ -18,6 +19,15 @@ func TestDashboardsOfClustersDoNotCollide(t *testing.T) {
 			t.Errorf("%s has the UID %q and the title %q, want unique ones and at most %d characters", c.id(), d.UID, d.Title, maxUID)
 		}
 		seen[d.UID], seen[d.Title] = true, true
+	}
+}
+
+func TestDashboardHasRouterRowOnlyWithRouter(t *testing.T) {
+	for _, want := range []bool{false, true} {
+		panels := Cluster{HasRouter: want}.Dashboard().Panels
+		if got := slices.ContainsFunc(panels, func(p Panel) bool { return p.Title == "Router" }); got != want {
+			t.Errorf("HasRouter is %t, but the presence of the row is %t", want, got)
+		}
 	}
 }
 

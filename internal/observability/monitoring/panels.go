@@ -38,15 +38,19 @@ type query struct{ expr, legend string }
 
 // rows returns the content of the dashboard. Every query has data on a healthy cluster that serves queries and has
 // backups, so that an empty panel points to a scrape problem.
-func rows() []row {
+func rows(withRouter bool) []row {
 	// Grafana replaces the variables.
 	c := Cluster{Namespace: "${namespace}", Name: "${cluster}"}
-	return []row{
+	all := []row{
 		{"Fleet", fleetPanels()},
 		{"Cluster ${namespace}/${cluster}", append(c.replicationPanels(), c.serverPanels()...)},
 		{"Queries", c.queryPanels()},
 		{"Backups", c.backupPanels()},
 	}
+	if withRouter {
+		all = append(all, row{"Router", c.routerPanels()})
+	}
+	return all
 }
 
 func rate(metric string) string { return "rate(" + metric + "{SCOPE}[$__rate_interval])" }
