@@ -121,7 +121,7 @@ data:
 
     sub has_applied {
       my ($self, $pod, $gtids) = @_;
-      my $host = "$pod." . $ENV{HOST} =~ s/-rw\./-pods./r;    # a name that the pod's certificate has
+      my $host = "$pod." . $ENV{HOST} =~ s/-(rw|router)\./-pods./r;    # a name that the pod's certificate has
       my $options = 'mysql_read_default_file=' . $self->{cxn}->dsn->{F} . ';mysql_connect_timeout=5;mysql_read_timeout=15';
       my $dbh = $self->{replicas}{$pod} ||= DBI->connect("DBI:mysql:host=$host;$options", undef, undef, {RaiseError => 1, PrintError => 0});
       return $dbh->selectrow_array('SELECT WAIT_FOR_EXECUTED_GTID_SET(?, 5) = 0', undef, $gtids);

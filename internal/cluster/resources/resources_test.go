@@ -276,7 +276,7 @@ func TestOperatorsPodsHaveTheLabelThatPoliciesSelect(t *testing.T) {
 func TestAppDataHasConnectionDetails(t *testing.T) {
 	in := Input{Cluster: minimal(), Platform: testPlatform()}
 	got := map[string]string{}
-	for k, v := range AppData(in, []byte("p@ss/word"), []byte("CA")) {
+	for k, v := range AppData(in, "", []byte("p@ss/word"), []byte("CA")) {
 		got[k] = string(v)
 	}
 	want := map[string]string{

@@ -3,9 +3,11 @@
 package resources
 
 import (
+	"cmp"
 	"fmt"
 	"net"
 	"net/url"
+	"slices"
 	"strconv"
 
 	corev1 "k8s.io/api/core/v1"
@@ -13,6 +15,7 @@ import (
 	"k8s.io/utils/ptr"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/accounts/secrettemplate"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
@@ -30,18 +33,48 @@ func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.Sec
 		WithData(data)
 }
 
-// AppData returns the content of the application's Secret: everything that a client needs to connect.
+// ConnectionHost returns the host of an account's connection Secret. stored is the host that the Secret has now, if any.
+//
+// A valid stored host is kept; otherwise adding spec.router, or upgrading the operator, would redirect running
+// applications. A new Secret names the router unless the account needs a direct connection.
+func ConnectionHost(cluster *mysqlv1.MySQLCluster, account mysqlv1.MySQLUserSpec, stored string) string {
+	direct := naming.ServiceHost(cluster.Namespace, naming.ServiceRW(cluster.Name))
+	router := naming.ServiceHost(cluster.Namespace, naming.Router(cluster.Name))
+	switch {
+	case cluster.Spec.Router == nil:
+		return direct
+	case stored == direct || stored == router:
+		return stored
+	case needsDirectConnection(account):
+		return direct
+	}
+	return router
+}
+
+// needsDirectConnection reports whether an account is restricted by client host, or may read the binlog. mysqld sees
+// the router's address instead of the client's, and the router cannot move a binlog dump.
+func needsDirectConnection(account mysqlv1.MySQLUserSpec) bool {
+	replicates := func(g mysqlv1.Grant) bool {
+		return slices.ContainsFunc(g.Privileges, func(p mysqlv1.Privilege) bool {
+			return grants.Normalize(string(p)) == grants.ReplicationSlave
+		})
+	}
+	return cmp.Or(account.Host, "%") != "%" || slices.ContainsFunc(account.Grants, replicates)
+}
+
+// AppData returns the content of the application's Secret: everything that a client needs to connect. storedHost is
+// the host that the Secret has now, if any.
 //
 // Drivers ignore or reject each other's TLS options, so each has its own connection string. All of them encrypt, even
 // if TLS is optional, so that they stay valid when spec.tls.required changes. None verifies the server, because the
 // location of ca.crt in the application's pod is unknown.
-func AppData(in Input, password, caCert []byte) map[string][]byte {
-	return ConnectionData(in.Cluster, InitDB(in.Cluster), password, caCert)
+func AppData(in Input, storedHost string, password, caCert []byte) map[string][]byte {
+	host := ConnectionHost(in.Cluster, mysqlv1.MySQLUserSpec{}, storedHost)
+	return ConnectionData(in.Cluster, host, InitDB(in.Cluster), password, caCert)
 }
 
-// ConnectionData is AppData for any account and database.
-func ConnectionData(cluster *mysqlv1.MySQLCluster, db mysqlv1.InitDBSpec, password, caCert []byte) map[string][]byte {
-	host := naming.ServiceHost(cluster.Namespace, naming.ServiceRW(cluster.Name))
+// ConnectionData is AppData for any account and database. host is the result of ConnectionHost.
+func ConnectionData(cluster *mysqlv1.MySQLCluster, host string, db mysqlv1.InitDBSpec, password, caCert []byte) map[string][]byte {
 	port := strconv.Itoa(naming.PortMySQL)
 	address := net.JoinHostPort(host, port)
 	path := url.PathEscape(db.Database)

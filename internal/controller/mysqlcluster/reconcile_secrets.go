@@ -30,7 +30,7 @@ func (r *Reconciler) reconcileSecrets(ctx context.Context, s *scope) kube.Outcom
 
 func (r *Reconciler) ensureInternalSecret(ctx context.Context, s *scope) error {
 	keys := []string{naming.KeyManagerPassword, naming.KeyClonePassword, naming.KeyCatchupPassword, naming.KeyReplicationKey}
-	data, err := r.ensureSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
+	data, err := r.ensureSecret(ctx, s, naming.SecretInternal(s.cluster.Name), keys, func(kept, _ map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
 		return resources.RetainedSecret(s.in, naming.SecretInternal(s.cluster.Name), kept), nil
 	})
 	if err != nil {
@@ -50,8 +50,9 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 	if err != nil {
 		return err
 	}
-	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
-		data := resources.AppData(in, kept[naming.KeyAppPassword], slices.Concat(s.certificates.CA.Bundle, s.certificates.Server.ClientCAs))
+	data, err := r.ensureSecret(ctx, s, naming.SecretApp(s.cluster.Name), []string{naming.KeyAppPassword}, func(kept, stored map[string][]byte) (*corev1ac.SecretApplyConfiguration, error) {
+		ca := slices.Concat(s.certificates.CA.Bundle, s.certificates.Server.ClientCAs)
+		data := resources.AppData(in, string(stored[naming.KeyAppHost]), kept[naming.KeyAppPassword], ca)
 		return resources.AppSecret(s.in, data)
 	})
 	if n := len(data[naming.KeyAppPassword]); n > naming.MaxPassword {
@@ -61,9 +62,12 @@ func (r *Reconciler) ensureAppSecret(ctx context.Context, s *scope) error {
 	return err
 }
 
+// secretBuilder returns the desired Secret. kept holds its passwords, and stored all data that it has now.
+type secretBuilder func(kept, stored map[string][]byte) (*corev1ac.SecretApplyConfiguration, error)
+
 // ensureSecret keeps the existing values of keys, generates the missing ones, and applies the result of build. It trims
 // whitespace around passwords, because the instances do so when they set the accounts.
-func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build func(map[string][]byte) (*corev1ac.SecretApplyConfiguration, error)) (map[string][]byte, error) {
+func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, keys []string, build secretBuilder) (map[string][]byte, error) {
 	live, err := r.secrets(s).Find(ctx, name)
 	if err != nil {
 		return nil, err
@@ -86,7 +90,7 @@ func (r *Reconciler) ensureSecret(ctx context.Context, s *scope, name string, ke
 	if generated && s.ha().Bootstrapped {
 		s.found.events = append(s.found.events, events.SecretRegenerated(name))
 	}
-	want, err := build(kept)
+	want, err := build(kept, live.Data)
 	if err == nil {
 		_, _, err = kube.Apply(ctx, r.Client, naming.OwnerCluster, kube.Secrets(), want)
 	}

@@ -159,7 +159,7 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"Services":          resources.Services(in),
 		"NetworkPolicy":     []any{resources.WantsNetworkPolicies(cluster), built(resources.NetworkPolicy(in))},
 		"PrometheusRule":    resources.PrometheusRule(in).Object,
-		"connection Secret": built(resources.AppSecret(in, resources.AppData(in, nil, nil))),
+		"connection Secret": built(resources.AppSecret(in, resources.AppData(in, "", nil, nil))),
 		"certificate":       (&Reconciler{}).certificateInput(s).Request("c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},

@@ -41,6 +41,7 @@ func TestUsersAndDatabases(t *testing.T) {
 		{"busy primary", w.testBusyPrimary},
 		{"secrets", w.testSecrets},
 		{"secret template", w.testSecretTemplate},
+		{"router", w.testRouterHost},
 		{"wide grants", w.testWideGrants},
 		{"acknowledging consumer", w.testAcknowledgingConsumer},
 		{"tenants", w.testTenants},

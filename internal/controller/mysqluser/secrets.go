@@ -150,7 +150,8 @@ func connectionSecret(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, s 
 			login.Database = cmp.Or(login.Database, string(g.Database))
 		}
 	}
-	secret := withData(user, cluster, s.connection, resources.ConnectionData(cluster, login, password, s.app.Data[naming.KeyCACert]))
+	host := resources.ConnectionHost(cluster, user.Spec, string(s.connection.Data[naming.KeyAppHost]))
+	secret := withData(user, cluster, s.connection, resources.ConnectionData(cluster, host, login, password, s.app.Data[naming.KeyCACert]))
 	if !bytes.Equal(password, publishedPassword(user, s.connection)) {
 		metav1.SetMetaDataAnnotation(&secret.ObjectMeta, naming.AnnotationPasswordChanged, now.UTC().Format(time.RFC3339))
 	}
