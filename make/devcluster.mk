@@ -82,13 +82,6 @@ cluster-load-s3: $(TOOL_versitygw)
 	@echo '$(S3_IMAGE)'
 
 # Prints the image name.
-.PHONY: cluster-load-router
-cluster-load-router: ## Load the router's test image, made from Debian's haproxy, into the cluster's registry.
-	@$(DEVIMAGES) haproxy --image '$(ROUTER_TEST_IMAGE)' --out '$(ROOT)/_output/haproxy.tar' >&2
-	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(ROOT)/_output/haproxy.tar' >&2
-	@echo '$(ROUTER_TEST_IMAGE)'
-
-# Prints the image name.
 .PHONY: cluster-load-toolkit
 cluster-load-toolkit: ## Load a test image with Debian's percona-toolkit into the cluster's registry.
 	@$(DEVIMAGES) percona-toolkit --image '$(TOOLKIT_TEST_IMAGE)' --out '$(ROOT)/_output/percona-toolkit.tar' >&2

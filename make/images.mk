@@ -7,11 +7,8 @@ BUNDLE_IMAGE ?= $(IMAGE_REGISTRY)/mysql-operator-bundle
 CATALOG_IMAGE ?= $(IMAGE_REGISTRY)/mysql-operator-catalog
 # The image that spec.version selects. The development cluster serves its own MySQL build under this name.
 MYSQL_IMAGE ?= docker.io/library/mysql
-# The default image of spec.router. It must equal DefaultImage in internal/cluster/resources/router.
-HAPROXY_IMAGE ?= docker.io/library/haproxy:3.2
-# The router of the end-to-end tests, made from Debian's haproxy. It exists only in the development cluster's registry.
-ROUTER_TEST_IMAGE ?= docker.io/keelson/haproxy-test:1
-# The image of examples/schema-change.yaml in the tests, made from Debian's percona-toolkit. It exists only there, too.
+# The image of examples/schema-change.yaml in the tests, made from Debian's percona-toolkit. It exists only in the
+# development cluster's registry.
 TOOLKIT_TEST_IMAGE ?= docker.io/keelson/percona-toolkit-test:1
 # Holds the namespaces of each pod in the development cluster.
 PAUSE_IMAGE ?= docker.io/keelson/pause:1

@@ -32,7 +32,7 @@ patches:
     apiVersion: apps/v1
     kind: Deployment
     metadata: {name: any}
-    spec: {template: {spec: {containers: [{name: manager, env: [$(foreach version,$(OLM_MYSQL),$(call olm_mysql,$(version))$(comma)) {"name": "RELATED_IMAGE_HAPROXY", "value": "$(HAPROXY_IMAGE)"}]}]}}}
+    spec: {template: {spec: {containers: [{name: manager, env: [$(foreach version,$(OLM_MYSQL),$(call olm_mysql,$(version))$(comma))]}]}}}
 endef
 export olm_kustomization
 
@@ -98,6 +98,19 @@ cluster-load-previous: ## Load the operator image of the previous release into t
 	@$(MAKE) --no-print-directory '$(IMAGE_DIR)/mysql-operator-$(PREVIOUS).tar' "PLATFORMS=linux/$$(go env GOARCH)" >&2
 	@$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$(IMAGE_DIR)/mysql-operator-$(PREVIOUS).tar' >&2
 	@echo '$(OPERATOR_IMAGE):v$(PREVIOUS)'
+
+# The router of 0.5.0 is HAProxy. That commit builds an image from Debian's package, here under its default image's name.
+PREVIOUS_ROUTER := $(ROOT)/_output/router-0.5.0.tar
+
+$(PREVIOUS_ROUTER):
+	@mkdir -p '$(@D)'
+	hack/at-commit '$(patsubst 0.5.0=%,%,$(filter 0.5.0=%,$(RELEASED)))' \
+		go run -C test/devcluster ./cmd/images haproxy --image docker.io/library/haproxy:3.2 --out '$@.partial'
+	@mv '$@.partial' '$@'
+
+.PHONY: cluster-load-previous-router
+cluster-load-previous-router: $(PREVIOUS_ROUTER)
+	$(DEVCLUSTER) $(DEVCLUSTER_FLAGS) load '$<'
 
 CATALOG_TEMPLATE := catalog/templates/basic.yaml
 DEVCATALOG = go run -C test/devcluster ./cmd/catalog

@@ -1,6 +1,6 @@
 name: kind
 
-# The only run with the official MySQL and HAProxy images. A release depends on it.
+# The only run with the official MySQL image. A release depends on it.
 on:
   push:
     branches: [main]

@@ -8,9 +8,6 @@ import "strings"
 // tools expect: RELATED_IMAGE_MYSQL_9_7_4 is the image of 9.7.4.
 const relatedMySQL = "RELATED_IMAGE_MYSQL_"
 
-// relatedHAProxy is the variable that names the image of the router.
-const relatedHAProxy = "RELATED_IMAGE_HAPROXY"
-
 // relatedMySQLImages returns the images that the environment names, by MySQL version.
 func relatedMySQLImages(environment []string) map[string]string {
 	images := map[string]string{}

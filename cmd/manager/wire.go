@@ -73,7 +73,6 @@ func addControllers(ctx context.Context, mgr ctrl.Manager, options *operatorOpti
 			OperatorImage:     image,
 			MySQLRepository:   options.mysqlRepository,
 			MySQLImages:       relatedMySQLImages(os.Environ()),
-			RouterImage:       os.Getenv(relatedHAProxy),
 			OperatorNamespace: options.podNamespace,
 			ClusterDomain:     options.clusterDomain,
 			Proxy:             backupProxy(options.clusterDomain),

@@ -5,7 +5,6 @@ package framework
 import (
 	"context"
 	"fmt"
-	"os"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -16,10 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// Router returns a spec.router with a small CPU request. It uses the image in E2E_ROUTER_IMAGE, or else the default.
+// Router returns a spec.router with a small CPU request.
 func Router() *mysqlv1.RouterSpec {
 	return &mysqlv1.RouterSpec{
-		Image:     os.Getenv("E2E_ROUTER_IMAGE"),
 		Resources: corev1.ResourceRequirements{Requests: corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("10m")}},
 	}
 }

@@ -71,7 +71,7 @@ spec:
       StorageClass, or hibernate a cluster.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them, unless it asks for another restore.
-    * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
+    * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional router that keeps sessions open in a switchover.
     * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
       crash-looping instance gets a report with its probable cause.

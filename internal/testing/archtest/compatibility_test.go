@@ -39,7 +39,7 @@ const platforms = `
 | cert-manager 1.21.3, without its webhook: a server certificate from a CA issuer, renewed under load | **tested** |
 | Azure Blob Storage and Google Cloud Storage: emulators, and mocks of the token services | imitated |
 | The traffic of Istio and Linkerd, GKE Autopilot, node autoscalers, regions of AWS, Azure Database for MySQL | only read |
-| kind and the official HAProxy image, on which the release workflow runs the quickstart | *not tested* |
+| kind, on which the release workflow runs the quickstart | *not tested* |
 | macOS | *not tested* |
 `
 

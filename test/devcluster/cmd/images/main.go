@@ -26,7 +26,7 @@ func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
 	cmd := &cobra.Command{Use: "images", Short: "Build container images without Docker", SilenceUsage: true, SilenceErrors: true}
-	cmd.AddCommand(operatorCommand(), mysqlCommand(), pauseCommand(), s3Command(), haproxyCommand(), pushCommand(), bundleCommand(), catalogCommand(),
+	cmd.AddCommand(operatorCommand(), mysqlCommand(), pauseCommand(), s3Command(), pushCommand(), bundleCommand(), catalogCommand(),
 		toolboxCommand(), toolkitCommand(), scanCommand())
 	if err := cmd.ExecuteContext(ctx); err != nil {
 		fmt.Fprintln(os.Stderr, "images:", err)

@@ -117,3 +117,11 @@ func readable(dir, as string) ([]image.Entry, error) {
 	})
 	return entries, err
 }
+
+// withProgram adds an executable file and its parent directories.
+func withProgram(entries []image.Entry, name, source string) []image.Entry {
+	for dir := path.Dir(name); dir != "."; dir = path.Dir(dir) {
+		entries = image.Put(entries, image.Entry{Name: dir, Mode: fs.ModeDir | 0o755})
+	}
+	return image.Put(entries, image.Entry{Name: name, Mode: 0o755, Source: source})
+}

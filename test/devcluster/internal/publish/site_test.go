@@ -59,18 +59,15 @@ func newSite(t *testing.T) *site {
 		"GH=echo", "DOCKER_CONFIG="+t.TempDir(), "REGISTRY_USER=test", "REGISTRY_TOKEN=test",
 		"GIT_AUTHOR_NAME=test", "GIT_AUTHOR_EMAIL=test@example.com", "GIT_COMMITTER_NAME=test", "GIT_COMMITTER_EMAIL=test@example.com",
 		"IMAGE_REGISTRY="+s.registry+"/"+team, "MYSQL_IMAGE="+s.registry+"/library/mysql",
-		"HAPROXY_IMAGE="+s.registry+"/library/haproxy:3",
 		"PLATFORMS=linux/"+runtime.GOARCH, "PLUGIN_PLATFORMS=linux/"+runtime.GOARCH,
 	)
 	s.copyTree(t, root)
 	s.prepare(t)
 
-	// These images are never run; a bundle needs only their digests.
-	for _, related := range []string{"mysql:9.7.4", "haproxy:3"} {
-		tag, err := name.NewTag(s.registry + "/library/" + related)
-		must(t, err)
-		must(t, remote.Write(tag, empty.Image))
-	}
+	// This image is never run; a bundle needs only its digest.
+	tag, err := name.NewTag(s.registry + "/library/mysql:9.7.4")
+	must(t, err)
+	must(t, remote.Write(tag, empty.Image))
 	return s
 }
 
