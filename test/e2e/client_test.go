@@ -98,14 +98,19 @@ const writer = `export LC_ALL=C MYSQL_PWD=$(cat /app/password)
 // writesGoOn commits rows through one session while during runs, and returns the longest commit time.
 func (a app) writesGoOn(t *testing.T, from int, during func()) time.Duration {
 	t.Helper()
+	return a.writesGoOnThrough(t, naming.ServiceHost(a.Namespace, naming.ServiceRW(a.cluster)), from, during)
+}
+
+// writesGoOnThrough is writesGoOn for any host.
+func (a app) writesGoOnThrough(t *testing.T, host string, from int, during func()) time.Duration {
+	t.Helper()
 	type result struct {
 		out string
 		err error
 	}
 	stop, done := fmt.Sprintf("/tmp/stop-%d", from), make(chan result, 1)
 	go func() {
-		out, err := a.execute(t.Context(), "bash", "-c", writer, stop, fmt.Sprint(from),
-			naming.ServiceHost(a.Namespace, naming.ServiceRW(a.cluster)))
+		out, err := a.execute(t.Context(), "bash", "-c", writer, stop, fmt.Sprint(from), host)
 		done <- result{out, err}
 	}()
 	a.hasRow(t, from)

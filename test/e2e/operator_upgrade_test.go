@@ -41,6 +41,7 @@ func TestUpgradeOfTheOperatorDuringAnOperation(t *testing.T) {
 	images.current = d.Spec.Template.Spec.Containers[0].Image
 	t.Run("clusters that have opted in restart", images.restartsOptedInClusters)
 	t.Run("running pods get the corrected defaults", images.correctsRunningPods)
+	t.Run("HAProxy is replaced after the instances", images.replacesHAProxy)
 	t.Run("binlog archiving", images.duringArchiving)
 	t.Run("a rolling update", images.duringARollingUpdate)
 	t.Run("a restore into a new cluster", images.duringARecovery)
