@@ -33,7 +33,7 @@ func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.Sec
 		WithData(data)
 }
 
-// ConnectionHost returns the host of an account's connection Secret. stored is the host that the Secret has now, if any.
+// ConnectionHost returns the host of an account's connection Secret. stored is its current host, if any.
 //
 // A valid stored host is kept; otherwise adding spec.router, or upgrading the operator, would redirect running
 // applications. A new Secret names the router unless the account needs a direct connection.
