@@ -5,12 +5,7 @@
 package relay
 
 import (
-	"os/exec"
-	"regexp"
 	"runtime"
-	"slices"
-	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -56,34 +51,4 @@ func memoryInUse() float64 {
 	runtime.GC() // a stack shrinks by half at a time
 	runtime.ReadMemStats(&m)
 	return float64(m.HeapAlloc + m.StackInuse)
-}
-
-// TestBenchmarkThroughput alternates between the server and the relay.
-func TestBenchmarkThroughput(t *testing.T) {
-	const rounds = 3
-	s := startServer(t)
-	r := startRouter(t, s)
-	rate := func(to *instance, arguments string) float64 {
-		_, port, _ := strings.Cut(to.address, ":")
-		cmd := exec.CommandContext(t.Context(), "sysbench", append([]string{
-			"--mysql-host=127.0.0.1", "--mysql-port=" + port, "--mysql-user=app", "--mysql-password=" + password, "--mysql-db=a", "--time=2",
-		}, strings.Fields(arguments)...)...)
-		output, err := cmd.CombinedOutput()
-		if err != nil {
-			t.Fatalf("sysbench: %v\n%s", err, output)
-		}
-		value, _ := strconv.ParseFloat(regexp.MustCompile(`queries: +\d+ +\(([\d.]+)|$`).FindStringSubmatch(string(output))[1], 64) // 0 for prepare
-		return value
-	}
-	rate(r.current, "oltp_point_select prepare")
-	for _, workload := range []string{
-		"oltp_point_select --threads=1", "oltp_point_select --threads=16",
-		"oltp_read_only --threads=4 --range-size=5000 --point-selects=0 --sum-ranges=0 --order-ranges=0 --distinct-ranges=0 --skip-trx",
-	} {
-		var direct, relayed []float64
-		for range rounds {
-			direct, relayed = append(direct, rate(r.current, workload+" run")), append(relayed, rate(r.front, workload+" run"))
-		}
-		t.Logf("%s: %.0f queries a second directly, and %.0f through the relay", workload, slices.Sorted(slices.Values(direct))[1], slices.Sorted(slices.Values(relayed))[1])
-	}
 }

@@ -3,6 +3,7 @@
 package main
 
 import (
+	"context"
 	"fmt"
 	"os"
 
@@ -64,16 +65,24 @@ func mysqlBinCommand() *cobra.Command {
 }
 
 func mysqlSuiteCommand() *cobra.Command {
+	return downloadCommand("mysql-suite", "MySQL's own test suite", mysqlroot.Source.EnsureTestSuite)
+}
+
+func mysqlRouterCommand() *cobra.Command {
+	return downloadCommand("mysql-router", "MySQL Router", mysqlroot.Source.EnsureRouter)
+}
+
+func downloadCommand(use, what string, ensure func(mysqlroot.Source, context.Context) (string, error)) *cobra.Command {
 	return &cobra.Command{
-		Use:   "mysql-suite",
-		Short: "Download MySQL's own test suite if it is missing and print its directory",
+		Use:   use,
+		Short: "Download " + what + " if it is missing and print its directory",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			w, err := loadEnvironment()
 			if err != nil {
 				return err
 			}
-			dir, err := mysqlroot.Source{Cache: w.cache, AptSources: "/etc/apt", Progress: os.Stderr}.EnsureTestSuite(cmd.Context())
+			dir, err := ensure(mysqlroot.Source{Cache: w.cache, AptSources: "/etc/apt", Progress: os.Stderr}, cmd.Context())
 			if err != nil {
 				return err
 			}

@@ -46,7 +46,7 @@ func root() *cobra.Command {
 	cmd.PersistentFlags().StringVar(&g.name, "name", "dev", "name of the cluster; clusters of different names run side by side")
 	cmd.PersistentFlags().StringVar(&g.state, "state", cluster.DefaultState, "directory with the data of all clusters")
 	cmd.AddCommand(
-		assetsCommand(), packagesCommand(), mysqlRootCommand(), mysqlBinCommand(), mysqlSuiteCommand(),
+		assetsCommand(), packagesCommand(), mysqlRootCommand(), mysqlBinCommand(), mysqlSuiteCommand(), mysqlRouterCommand(),
 		upCommand(g), downCommand(g), reapCommand(g), statusCommand(g), kubeconfigCommand(g), kubernetesCommand(g), loadCommand(g),
 		partitionCommand(g), latencyCommand(g), killNodeCommand(g), stopAPICommand(g), shellCommand(g), volumeCommand(g),
 		initCommand(), registryCommand(), csiControllerCommand(), csiNodeCommand(), holdPacketsCommand(),
