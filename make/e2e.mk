@@ -23,7 +23,7 @@ quickstart: ## Create a replicated MySQL cluster from scratch (INSTALL=olm; ROUT
 KIND_VERSION := v0.33.0
 
 .PHONY: test-kind
-test-kind: docker-daemon ## Run the quickstart on a new kind cluster, with the official MySQL and HAProxy images.
+test-kind: docker-daemon ## Run the quickstart on a new kind cluster, with the official MySQL image.
 	GOBIN='$(ROOT)/_output/kind' go install sigs.k8s.io/kind@$(KIND_VERSION)
 	export PATH="$(ROOT)/_output/kind:$$PATH" KUBECONFIG='$(ROOT)/_output/kind/kubeconfig'; kind create cluster --name keelson-test; \
 	trap 'kind delete cluster --name keelson-test' EXIT; $(MAKE) --no-print-directory quickstart KIND=keelson-test ROUTER=1
@@ -49,7 +49,7 @@ HEAVY_BULK_MB ?= 1610
 # The groups share a cluster, so they must not run in parallel.
 .PHONY: e2e
 e2e: ## Run all groups of end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
-	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
+	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster e2e-drivers,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
 
 .PHONY: $(E2E_GROUPS)
 e2e-core: ## Run the short end-to-end tests that CI runs. Every group takes TESTS=….
@@ -63,6 +63,7 @@ e2e-snapshots: ## Test VolumeSnapshot backups.
 e2e-platforms: ## Test the restore of a namespace, a full node and a blocked restore.
 e2e-integrations: $(TOOL_cert-manager) $(TOOL_velero) ## Renew a certificate with cert-manager, and restore a namespace with Velero.
 e2e-router: ## Test the router.
+e2e-drivers: ## Check that real drivers fail no request in maintenance (DRIVER_SWITCHOVERS=50); needs Node.js 26, a JDK, libhikaricp-java, libmariadb-java, python3-pymysql, php-cli and php-mysql.
 e2e-autopilot: ## Test the autopilot, the alerts and the diagnosis; needs sysbench.
 e2e-upgrade: needs-micromamba $(TOOL_helm) previous-chart ## Change the version of MySQL and of the operator; needs micromamba.
 e2e-rollback: needs-micromamba ## Undo upgrades of MySQL; needs micromamba.
@@ -73,7 +74,7 @@ e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memor
 e2e-heavy-faults: ## Kill and partition instances, and restore a cluster and its namespace, under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
 e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
 e2e-heavy-migrations: needs-micromamba $(OLDEST_SOURCE_DIR)/installed ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
-$(filter-out e2e-disaster,$(E2E_GROUPS)): $(TOOL_gotestsum)
+$(filter-out e2e-disaster e2e-drivers,$(E2E_GROUPS)): $(TOOL_gotestsum)
 	$(run_group)
 
 .PHONY: e2e-heavy
@@ -102,7 +103,6 @@ e2e-upgrade: export E2E_HELM = $(TOOL_helm)
 e2e-upgrade: export E2E_PREVIOUS_CHART = $(PREVIOUS_CHART)
 e2e-integrations: export E2E_CERT_MANAGER = $(TOOL_cert-manager)
 e2e-integrations: export E2E_VELERO = $(TOOL_velero)
-e2e-import e2e-router e2e-platforms e2e-integrations e2e-heavy-faults bench-router bench-requests: export LOAD_ROUTER = 1
 e2e-access: export LOAD_TOOLKIT = 1
 e2e-lifecycle e2e-router: export ADDONS = kube-router,metrics-server
 e2e-snapshots bench-snapshot: export ADDONS = kube-router,snapshotter
@@ -119,6 +119,20 @@ IMPORT_DEBIAN := $(KEELSON_CACHE)/components/import-debian-1
 
 $(IMPORT_DEBIAN):
 	hack/unpack-debian $@ 'mariadb-server-core ^php[0-9.]+-(cgi|common|mysql)$$' 'mariadb-server wordpress wordpress-theme-twentytwentythree'
+
+# DRIVER_SWITCHOVERS is the number of switchovers in e2e-drivers.
+DRIVER_SWITCHOVERS ?= 50
+NODE_DRIVERS := $(KEELSON_CACHE)/components/node-drivers
+
+$(NODE_DRIVERS)/installed: test/e2e/testdata/drivers/package.json
+	@command -v npm >/dev/null || { echo "NOT RUN: mysql2 comes from npm; install npm and Node.js $(NODE_VERSION) or newer" >&2; exit 1; }
+	rm -rf $(@D); mkdir -p $(@D); cp $< $(@D); \
+	npm install --prefix $(@D) --engine-strict --ignore-scripts --no-audit --no-fund --no-update-notifier --loglevel error && touch $@
+
+e2e-drivers: TEST_FORMAT = standard-verbose
+e2e-drivers: GROUP_FLAGS = -drivers.switchovers $(DRIVER_SWITCHOVERS)
+e2e-drivers: $(TOOL_gotestsum) $(IMPORT_DEBIAN) $(NODE_DRIVERS)/installed
+	$(default_mysql_bin); export NODE_PATH='$(NODE_DRIVERS)/node_modules' E2E_IMPORT_DEBIAN='$(IMPORT_DEBIAN)'; $(run_group)
 
 .PHONY: import-sources
 import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)
@@ -192,12 +206,8 @@ bench-rollout: ## Measure the write gap and the duration of a rolling restart, a
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRollout$$" ./test/bench)
 
 .PHONY: bench-router
-bench-router: ## Measure the write gap of a node drain with and without the router (RUNS=…).
-	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestRouterDrain$$" ./test/bench)
-
-.PHONY: bench-requests
-bench-requests: ## Count the requests that a switchover fails, with and without the drain (RUNS=…, TESTS=Hikari); needs a JDK, libhikaricp-java and libmariadb-java.
-	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFailedRequests$$/$(TESTS)" ./test/bench)
+bench-router: ## Measure switchovers with 2,000 sessions, and node drains with and without the router (RUNS=…, TESTS=…).
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "$(or $(TESTS),^TestRouter)" ./test/bench)
 
 .PHONY: bench-warmup
 bench-warmup: ## Measure the read latency before and after a rolling update (RUNS=…); needs sysbench.
@@ -302,8 +312,10 @@ bench-verify: ## Measure the comparison of replicas against pt-table-checksum, w
 		-wait 20m -verify.mib '$(VERIFY_MIB)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)'
 
 .PHONY: bench-relay
-bench-relay: ## Measure the relay's throughput, memory and moves, without Kubernetes (needs sysbench).
-	$(default_mysql_bin); go test -tags bench -count=1 -timeout 20m -v -run '^TestBenchmark' ./internal/mysql/relay
+bench-relay: ## Measure the relay's throughput against MySQL Router, its memory and moves, without Kubernetes (needs sysbench).
+	@command -v sysbench >/dev/null || { echo 'bench-relay needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }
+	$(default_mysql_bin); peer="$$($(DEVCLUSTER) mysql-router)"; \
+	go test -tags bench -count=1 -timeout 20m -v -run '$(or $(TESTS),^TestBenchmark)' ./internal/mysql/relay -mysql-router "$$peer"
 
 # FLEET_SIZES lists the numbers of clusters. FLEET_FLAGS passes further flags, such as -fleet.profiles=DIRECTORY.
 FLEET_SIZES ?= 100 1000

@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 // Command requests models an application with a connection pool, to count the requests that a change of primary fails.
-// Each of 16 clients runs a transaction of 90 ms, pauses for a random time, and never retries. It prints one line for
-// each request: the Unix time in milliseconds, followed by the error if there was one.
+// Each client runs a transaction that writes the request's number to two rows, pauses for a random time, and never
+// retries. It prints one line for each request, "END,NUMBER,WAIT", followed by a space and the error if there was one.
+// END is the Unix time, and WAIT the request's duration without its own work, both in milliseconds.
 //
-// It runs in an application pod with the Secret <cluster>-app mounted at /app, until the file named by -until appears.
+// It needs the files of the Secret <cluster>-app, and runs until the file named by -until appears.
 package main
