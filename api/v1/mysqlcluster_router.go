@@ -12,7 +12,7 @@ const (
 	DefaultRouterTargetCPU int32 = 70
 )
 
-// RouterSpec configures HAProxy pods behind the Service <name>-router, which has port 3306 for writes and port 3307 for
+// RouterSpec configures the pods behind the Service <name>-router, which has port 3306 for writes and port 3307 for
 // reads. See docs/router.md.
 //
 // +kubebuilder:validation:XValidation:rule="!has(self.maxReplicas) || self.maxReplicas >= (has(self.replicas) ? self.replicas : 2)",message="maxReplicas may not be less than replicas (default 2), which is the autoscaler's minimum",fieldPath=".maxReplicas"
@@ -39,12 +39,11 @@ type RouterSpec struct {
 	TargetCPU *int32 `json:"targetCPU,omitempty"`
 
 	// resources are the compute resources of each router pod. If CPU is not mentioned, 100m is requested. If memory is
-	// not mentioned, 64Mi is requested and the limit is 256Mi.
+	// not mentioned, 64Mi is requested and the limit is 1Gi. A lower limit allows fewer than 8,192 sessions.
 	// +optional
 	Resources corev1.ResourceRequirements `json:"resources,omitzero"`
 
-	// image is a container image to use instead of the official haproxy image. It must have HAProxy 2.6 or later on PATH,
-	// be able to run as any non-root user, and have the stop signal SIGUSR1.
+	// image is ignored: the router runs from the operator's image.
 	// +kubebuilder:validation:MinLength=1
 	// +kubebuilder:validation:MaxLength=512
 	// +kubebuilder:validation:XValidation:rule="!self.matches('[[:space:]]')",message="image may not contain white space"

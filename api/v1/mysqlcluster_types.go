@@ -193,8 +193,8 @@ type MySQLClusterSpec struct {
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Services",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Services ServicesSpec `json:"services,omitzero"`
 
-	// router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
-	// primary, and balance reads. Removing it deletes them.
+	// router adds pods that keep sessions open through switchovers and updates, close those of a failed instance, and
+	// balance reads. Removing it deletes them.
 	// +optional
 	// +operator-sdk:csv:customresourcedefinitions:type=spec,displayName="Router",order=14,xDescriptors={"urn:alm:descriptor:com.tectonic.ui:advanced"}
 	Router *RouterSpec `json:"router,omitempty"`

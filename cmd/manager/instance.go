@@ -103,7 +103,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		restore.NewService(),
 		instance.RoomComponent(keeper),
 		sampling, reading.From(inspecting),
-		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers),
+		routing.New(paths, cfg.Namespace, cfg.Cluster, cfg.Routers, guarding.DB),
 		scheduler.New(paths, cfg.Namespace+"/"+cfg.Cluster),
 		verification.New(paths, verification.Pools{Reading: reading.DB, Locking: locking.DB, Guarding: guarding.DB}),
 	}, keeper

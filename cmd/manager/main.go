@@ -27,6 +27,7 @@ func commands() []command {
 	return []command{
 		{name: "operator", summary: "run the operator's controllers and webhooks", run: runOperator},
 		{name: "instance", summary: "run one MySQL instance, as PID 1 of its container", run: runInstance},
+		{name: "router", summary: "run a router pod", run: runRouter},
 		{name: "install", summary: "copy this binary and the settings into an instance pod, as its init container", run: runInstall},
 		{name: "task", summary: "run a backup, a restore, a restore drill or the binlog archiver", run: runTask},
 		{name: "history", summary: "search the binlog archive in the archiver's pod, for kubectl mysql history", run: runHistory},

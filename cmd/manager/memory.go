@@ -10,6 +10,8 @@ import (
 	"strings"
 )
 
+const cgroupRoot = "/sys/fs/cgroup"
+
 // softLimitPercent is the share of the container's memory that the Go runtime aims to stay within. The rest is for the
 // binary and the kernel's socket buffers.
 const softLimitPercent = 80
@@ -17,7 +19,7 @@ const softLimitPercent = 80
 // limitMemory makes the garbage collector respect the container's memory limit, unless GOMEMLIMIT is set. Without it,
 // the heap grows to twice the live data, and the operator would be OOM-killed although half of its memory is garbage.
 func limitMemory() {
-	if limit, ok := softMemoryLimit(os.DirFS("/sys/fs/cgroup")); ok && os.Getenv("GOMEMLIMIT") == "" {
+	if limit, ok := softMemoryLimit(os.DirFS(cgroupRoot)); ok && os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(limit)
 	}
 }

@@ -110,7 +110,7 @@ func (o *operatorOptions) bindInfrastructureFlags(flags *flag.FlagSet, getenv fu
 	flags.DurationVar(&o.lease.duration, "leader-elect-lease-duration", lease.duration, "How long the standby waits after the leader's last renewal before it takes over. Defaults to LEADER_ELECT_LEASE_DURATION.")
 	flags.DurationVar(&o.lease.renewDeadline, "leader-elect-renew-deadline", lease.renewDeadline, "How long the leader tries to renew the Lease before it stops acting. Defaults to LEADER_ELECT_RENEW_DEADLINE.")
 	flags.DurationVar(&o.lease.retryPeriod, "leader-elect-retry-period", lease.retryPeriod, "Interval between attempts to acquire or renew the Lease. Defaults to LEADER_ELECT_RETRY_PERIOD.")
-	flags.StringVar(&o.clusterDomain, "cluster-domain", clusterDomainOf(resolver), "DNS domain of the Kubernetes cluster, for server certificates and the router. Defaults to CLUSTER_DOMAIN, or to the domain in the pod's DNS search list.")
+	flags.StringVar(&o.clusterDomain, "cluster-domain", clusterDomainOf(resolver), "DNS domain of the Kubernetes cluster, for server certificates. Defaults to CLUSTER_DOMAIN, or to the domain in the pod's DNS search list.")
 	flags.IntVar(&o.upgradeLimit, "max-concurrent-upgrades", 3, "Maximum number of clusters that are restarted automatically at a time after an operator upgrade. Defaults to MAX_CONCURRENT_UPGRADES.")
 	if value := getenv("MAX_CONCURRENT_UPGRADES"); value != "" {
 		if err := flags.Set("max-concurrent-upgrades", value); err != nil {

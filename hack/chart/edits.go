@@ -67,7 +67,7 @@ func knownConditions() map[string]bool {
 }
 
 const (
-	flagValues = `  ## DNS domain of the Kubernetes cluster, for server certificates and the router (default: detected)
+	flagValues = `  ## DNS domain of the Kubernetes cluster, for server certificates (default: detected)
   ##
   clusterDomain: ""
 

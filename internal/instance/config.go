@@ -41,7 +41,7 @@ type Config struct {
 	Timeouts Timeouts
 	// MysqldOptions are added to mysqld's command line. Tests use them to keep their servers small.
 	MysqldOptions []string
-	// Routers holds the router's checks, which the routing component records.
+	// Routers holds the router pods, which the routing component records.
 	Routers *drain.Routers
 	// Room makes room in memory for a clone or a dump. It may be nil.
 	Room *room.Keeper

@@ -316,11 +316,13 @@ func (m *Manager) Run(ctx context.Context) error {
 	m.tasks.Go(func() { m.volume.Run(services) })
 	m.tasks.Go(func() { lostfound.Watch(services, m.cfg.Paths, m.hub) })
 	m.tasks.Go(func() { m.reportDiskHangs(services) })
+	m.cfg.Routers.Moves.Finished = m.wakeLoop
 	m.tasks.Go(func() {
 		observer := m.peers.Observer()
 		defer func() { _ = observer.Close() }() // the components have stopped
 		m.cfg.Components.Run(services, m.cfg.Paths, component.Env{
 			Latest: m.hub.Latest, Ask: observer.AskRaw, Peer: observer.Conn, Report: m.hub.Report, Log: m.log,
+			Addresses: m.hosts.Addresses, UserCertificate: func() []byte { return m.certs.Status().Served },
 		})
 	})
 	next := time.NewTimer(passInterval)

@@ -224,6 +224,7 @@ func (m *Manager) acceptRole(order *wire.RoleOrder) error {
 func (m *Manager) cacheOrder(order *wire.RoleOrder) {
 	m.inbox.fenced = false // the stored order applies again
 	m.inbox.ordered = time.Now()
+	m.cfg.Routers.Moves.SetSuccessor(order.GetSuccessor())
 	if order.GetRole() == wire.Role_ROLE_PRIMARY {
 		m.inbox.confirmed = true
 	}

@@ -50,6 +50,8 @@ type view struct {
 	receiverDown  time.Duration
 	receiverIsNew bool
 	loadingPool   bool
+	sweeps        bool
+	moving        time.Duration
 	up, down      time.Duration
 	hang          *wire.Hang // immutable
 	// waits is how long commits have waited without progress. mysqld's own measurement is lost when a user resets
@@ -116,6 +118,7 @@ func (m *Manager) viewServer(v *view) {
 	v.follows, v.wantsPing = m.memory.Follows(), m.isolation.partition.wantsPing && m.memory.Opened()
 	v.receiverIsNew = m.receiver.isNew(m.status, m.upSince, time.Now())
 	v.loadingPool = m.status.LoadingBufferPool && time.Since(m.upSince) < maxPoolLoad
+	v.sweeps, v.moving = m.memory.SweepsSoon(), m.memory.MovingTime()
 	v.up = min(time.Since(m.upSince), maxReportedUptime)
 	v.startID, v.status, v.applied, v.opened = m.server.StartID, m.status, m.applied, m.memory.Opened()
 	if b, ok := m.memory.Barrier(); ok {
@@ -166,7 +169,7 @@ func (m *Manager) snapshot(v view) *wire.Snapshot {
 	s := &wire.Snapshot{
 		Instance: m.cfg.Instance, State: v.phase, Why: v.why, ManagerId: m.id, BootId: m.cfg.BootID,
 		ManagerVersion: m.cfg.Version, MysqlVersion: v.version, DownMilliseconds: v.down.Milliseconds(),
-		Volume: wireVolume(m.volume), Advancing: v.advancing, WantsPing: v.wantsPing,
+		Volume: wireVolume(m.volume), Advancing: v.advancing, WantsPing: v.wantsPing, MovingSeconds: int32(v.moving.Seconds()),
 	}
 	m.fillInbox(s)
 	s.ServerCertificate = &wire.ServerCertificate{}
@@ -295,7 +298,7 @@ func isOpen(v view) bool {
 func wireServer(v view) *wire.Server {
 	st, c := v.status, v.status.Channel
 	return &wire.Server{
-		StartId: v.startID, ServerUuid: st.ServerUUID, ServerId: st.ServerID,
+		StartId: v.startID, ServerUuid: st.ServerUUID, ServerId: st.ServerID, DisconnectsSoon: v.sweeps,
 		ReadOnly: st.ReadOnly, SuperReadOnly: st.SuperReadOnly, OfflineMode: st.Offline,
 		SourceEnabled: st.SourceEnabled, SourceStatus: st.SourceStatus,
 		WaitFor: count(st.WaitFor), Clients: count(st.Clients), WaitSessions: count(st.WaitSessions),

@@ -9,6 +9,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
@@ -22,8 +23,8 @@ const (
 	// leaveTimeout is how long a stopping replica waits to be removed from the member list, so that no commit waits for
 	// it.
 	leaveTimeout = 10 * time.Second
-	// shutdownTimeout bounds a clean shutdown. Together with switchoverTimeout or leaveTimeout, it fits into the pod's
-	// default grace period with half a minute to spare.
+	// shutdownTimeout bounds a clean shutdown. Together with switchoverTimeout or leaveTimeout, and the move of the
+	// routers' sessions, it fits into the pod's default grace period.
 	shutdownTimeout = 4 * time.Minute
 	// heartbeatInterval is how often a long step reports progress to the liveness probe.
 	heartbeatInterval = time.Second
@@ -37,6 +38,16 @@ type stopping struct {
 	terminating map[string]bool
 	// together is true if all members are terminating, as they are when the cluster or its namespace is deleted.
 	together bool
+	// move is nil until the routers have been told to move their sessions.
+	move *drain.Move
+}
+
+// awaitsRouters begins to move the routers' sessions, and reports whether that is under way.
+func (s *stopping) awaitsRouters(m *Manager) bool {
+	if s.move == nil && m.answering {
+		s.move = m.cfg.Routers.Moves.Begin(m.log)
+	}
+	return m.answering && m.phase == wire.State_STATE_RUNNING && s.move.Running()
 }
 
 // observePeers finds out whether the other members are terminating too. No switchover or change of the member list is
@@ -69,6 +80,10 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 		if m.why == "" {
 			m.why = "terminating; waiting for a switchover to another instance"
 		}
+		return false
+	}
+	if m.stopping.awaitsRouters(m) {
+		m.runStep(ctx, rec)
 		return false
 	}
 	m.setPhase(wire.State_STATE_STOPPING, "")

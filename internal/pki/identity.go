@@ -61,7 +61,7 @@ func (i Identity) check() error {
 		if !naming.IsInstance(i.Cluster, i.Instance) {
 			return fmt.Errorf("%w: %s names no instance of its cluster", ErrIdentity, i)
 		}
-	case naming.IdentityOperator, naming.IdentityBackup, naming.IdentityMetrics:
+	case naming.IdentityOperator, naming.IdentityBackup, naming.IdentityMetrics, naming.IdentityRouter:
 		if i.Instance != "" {
 			return fmt.Errorf("%w: %s names an instance but has another role", ErrIdentity, i)
 		}

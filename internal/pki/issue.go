@@ -132,24 +132,36 @@ func InstanceRequest(namespace, cluster, instance string) Request {
 // Request returns the request for an instance: its identity, and the DNS names of the instance and the cluster's
 // Services, inside and outside the namespace. The order of the extra names does not change the request.
 func (n ServerNames) Request(namespace, cluster, instance string) Request {
-	var names []string
-	add := func(host string) {
-		names = append(names, host, host+"."+cmp.Or(n.ClusterDomain, DefaultClusterDomain))
+	services := []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster), naming.Router(cluster)}
+	return Request{
+		Identity: Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityInstance, Instance: instance},
+		DNSNames: n.extend(n.qualified(naming.InstanceHost(namespace, cluster, instance)), namespace, services...),
 	}
-	add(naming.InstanceHost(namespace, cluster, instance))
-	for _, service := range []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster), naming.Router(cluster)} {
-		names = append(names, service, service+"."+namespace)
-		add(naming.ServiceHost(namespace, service))
+}
+
+// RouterRequest returns the request for the router's pods.
+func (n ServerNames) RouterRequest(namespace, cluster string) Request {
+	return Request{
+		Identity: Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityRouter},
+		DNSNames: n.extend(nil, namespace, naming.Router(cluster)),
+	}
+}
+
+func (n ServerNames) qualified(host string) []string {
+	return []string{host, host + "." + cmp.Or(n.ClusterDomain, DefaultClusterDomain)}
+}
+
+// extend adds the names of some Services, and the extra ones.
+func (n ServerNames) extend(names []string, namespace string, services ...string) []string {
+	for _, service := range services {
+		names = slices.Concat(names, []string{service, service + "." + namespace}, n.qualified(naming.ServiceHost(namespace, service)))
 	}
 	for _, name := range slices.Sorted(slices.Values(n.Extra)) {
 		if !slices.Contains(names, name) {
 			names = append(names, name)
 		}
 	}
-	return Request{
-		Identity: Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityInstance, Instance: instance},
-		DNSNames: names,
-	}
+	return names
 }
 
 // ClientRequest returns the request for a client role: operator, backup or metrics.

@@ -60,6 +60,7 @@ func TestCoreThreeInstances(t *testing.T) {
 	t.Run("a killed primary is replaced, and no acknowledged write is lost", func(t *testing.T) { primaryKilled(t, now, a) })
 	t.Run("a replica that lost pod and volume is cloned again", func(t *testing.T) { replicaWiped(t, now, a) })
 	t.Run("a cluster recreated over retained PVCs has the data", func(t *testing.T) { recreatedOverRetainedVolumes(t, now, a) })
+	t.Run("a router keeps its sessions in a switchover", func(t *testing.T) { addedRouterMovesSessions(t, read(t, c), a) })
 }
 
 func separateNodes(t *testing.T, c *mysqlv1.MySQLCluster) {

@@ -6,10 +6,12 @@ package e2e
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -145,8 +147,9 @@ func TestRouter(t *testing.T) {
 	c, r := withRouter(t, "three_instances", framework.Router())
 	hasRouters(t, c, 2, time.Minute)
 	t.Run("switchover under load", func(t *testing.T) { routedSwitchover(t, c, r) })
-	t.Run("short transactions finish", func(t *testing.T) { routedTransactionsFinish(t, c, r) })
+	t.Run("sessions move", func(t *testing.T) { sessionsMove(t, c, r) })
 	expectNoWarnings(t, c)
+	t.Run("the operator and a router are killed during a move", func(t *testing.T) { killedDuringAMove(t, ready(t, c, time.Minute), r) })
 	t.Run("frozen primary", func(t *testing.T) {
 		now := ready(t, c, time.Minute)
 		r.recoversFrom(t, now, func() { signal(t, now, now.Status.HA.Primary, "STOP") })
@@ -198,26 +201,84 @@ func routedSwitchover(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
 	r.reaches(t, naming.PortRouterReads, replicas(ready(t, c, time.Minute))...)
 }
 
-// routedTransactionsFinish allows several attempts, because a saturated machine delays the drain. Without a drain, a
-// switchover fails nearly all of the 16 clients.
-func routedTransactionsFinish(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
-	const attempts, tolerated = 8, 7
+// sessionsMove checks sessions of both ports that never reconnect, beside a pool. The readers are on both replicas.
+func sessionsMove(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
+	const proceed = "/tmp/switched-over"
+	c = ready(t, c, time.Minute)
+	r.reaches(t, naming.PortRouterReads, replicas(c)...)
 	clients, err := env.Requests(t.Context(), r.Container, "-host", r.host)
 	must(t, err)
 	defer func() { must(t, clients.Stop(t.Context())) }()
 	_, err = clients.Settle(t.Context())
 	must(t, err)
-	for range attempts {
-		now := ready(t, c, time.Minute)
-		lead(t, now, aReplica(now))
-		got, err := clients.Settle(t.Context())
-		must(t, err)
-		t.Logf("write gap %s, failed requests: %v", got.Gap, got.Errors)
-		if len(got.Errors) <= tolerated {
-			return
-		}
+	var sessions sync.WaitGroup
+	defer sessions.Wait()
+	ports := []int{naming.PortRouterWrites, naming.PortRouterReads, naming.PortRouterReads, naming.PortRouterReads}
+	for _, port := range ports {
+		sessions.Go(func() {
+			got, err := r.execute(t.Context(), "sh", "-c", `{ echo "SET @kept = 7, sql_mode = 'ANSI_QUOTES';"; `+
+				`for i in $(seq 1200); do [ -e "$3" ] || sleep 0.1; done; echo 'SELECT @kept, @@sql_mode, @@read_only;'; } | `+routerClient,
+				r.host, strconv.Itoa(port), r.sslMode, proceed)
+			if want := fmt.Sprint("7\tANSI_QUOTES\t", port-naming.PortRouterWrites); err != nil || got != want {
+				t.Errorf("a session of port %d answers %q (%v), want %q", port, got, err, want)
+			}
+		})
 	}
-	t.Errorf("each of %d switchovers failed more than %d requests", attempts, tolerated)
+	eventually(t, time.Minute, func() error {
+		found := ""
+		for _, i := range c.Status.Instances {
+			found += mustLocal(t, c.Namespace, i.Name, "SELECT VARIABLE_NAME FROM performance_schema.user_variables_by_thread")
+		}
+		if n := strings.Count(found, "kept"); n != len(ports) {
+			return fmt.Errorf("%d of %d sessions have begun", n, len(ports))
+		}
+		return nil
+	})
+	lead(t, c, aReplica(c))
+	_, err = r.execute(t.Context(), "touch", proceed)
+	must(t, err)
+	got, err := clients.Settle(t.Context())
+	must(t, err)
+	if t.Logf("the write gap is %s", got.Gap); len(got.Errors) > 0 {
+		t.Errorf("requests have failed: %v", got.Errors)
+	}
+}
+
+func addedRouterMovesSessions(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
+	changeSpec(t, c, func(s *mysqlv1.MySQLClusterSpec) { s.Router = framework.Router() })
+	hasRouters(t, c, mysqlv1.DefaultRouterReplicas, time.Minute)
+	sessionsMove(t, c, routed{a, naming.ServiceHost(c.Namespace, naming.Router(c.Name)), "VERIFY_IDENTITY"})
+}
+
+// killedDuringAMove keeps a transaction busy, so that the move lasts a second.
+func killedDuringAMove(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
+	load, err := env.Load(t.Context(), r.Container, "-host", r.host, "-table", "killed", "-pause", "50ms", "-writers", "4")
+	must(t, err)
+	verifyLoad(t, load, func(*framework.Load) {
+		var busy sync.WaitGroup
+		defer busy.Wait()
+		busy.Go(func() {
+			_, _ = r.query(t.Context(), naming.PortRouterWrites, "BEGIN;"+strings.Repeat("DO SLEEP(0.1);", 100)) // it is closed
+		})
+		pod := &routerPods(t, c)[0]
+		must(t, env.Promote(t.Context(), c, aReplica(c)))
+		eventually(t, time.Minute, func() error {
+			if ha := read(t, c).Status.HA; ha.Step == "" && ha.Primary == c.Status.HA.Primary {
+				return errors.New("the switchover has not begun")
+			}
+			return nil
+		})
+		killOperator(t)
+		must(t, env.Delete(t.Context(), pod, client.GracePeriodSeconds(0)))
+		eventually(t, 3*time.Minute, func() error {
+			if ha := read(t, c).Status.HA; ha.Step != "" {
+				return fmt.Errorf("the step %s has not ended", ha.Step)
+			}
+			return nil
+		})
+		r.reaches(t, naming.PortRouterWrites, ready(t, c, time.Minute).Status.HA.Primary)
+	})
+	hasRouters(t, c, mysqlv1.DefaultRouterReplicas, time.Minute)
 }
 
 // routersDrain deletes the router pods during a statement that outlasts their preStop hook.

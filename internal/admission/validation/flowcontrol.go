@@ -48,7 +48,7 @@ const (
 	warningCatchUpLag = "spec.failover.maxCatchUpTime: it exceeds spec.replication.maxLag (default 10s), so the replicas may serve no " +
 		"reads for as long as they cannot keep up; lower it, or raise maxLag"
 	warningCatchUpAlone  = "spec.failover.maxCatchUpTime: it has no effect with a single instance"
-	warningRoutedTimeout = "spec.switchover.timeout: with a router, 2s applies, because the sessions are drained first"
+	warningRoutedTimeout = "spec.switchover.timeout: with a router, 2s applies, because its sessions finish their transactions first"
 )
 
 func flowControlWarnings(s *mysqlv1.MySQLClusterSpec) (warnings []string) {

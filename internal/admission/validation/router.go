@@ -18,7 +18,7 @@ const (
 	messageRouterMaxReplicas = "maxReplicas may not be less than replicas (default 2), which is the autoscaler's minimum"
 	messageRouterTarget      = "targetCPU has no effect without an autoscaler: set maxReplicas, or remove targetCPU"
 	messageRouterImage       = "image may not contain white space"
-	messageRouterMemory      = "HAProxy needs at least 32Mi of memory; with a lower limit it would be OOM-killed"
+	messageRouterMemory      = "the router needs at least 32Mi of memory; with a lower limit it would be OOM-killed"
 	messageRouterCPU         = "the autoscaler measures CPU use against the request, which must be greater than zero"
 	messageRouterClaims      = "router pods have no resource claims; remove the field"
 )
@@ -54,4 +54,11 @@ func validateRouterResources(router *mysqlv1.RouterSpec, path *field.Path) field
 		errs = append(errs, field.Forbidden(path.Child("claims"), messageRouterClaims))
 	}
 	return errs
+}
+
+func warnOfRouterImage(router *mysqlv1.RouterSpec) string {
+	if router == nil || router.Image == "" {
+		return ""
+	}
+	return "spec.router.image: it is ignored, because the router runs from the operator's image; remove the field"
 }

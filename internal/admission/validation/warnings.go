@@ -33,7 +33,7 @@ func Warnings(c *mysqlv1.MySQLCluster) []string {
 	out := slices.DeleteFunc([]string{
 		warnOfInstances(&c.Spec), warnOfEndOfLife(&c.Spec), warnOfImage(&c.Spec), warnOfMemory(&c.Spec),
 		warnOfRowLimit(&c.Spec), warnOfSortBuffer(&c.Spec), warnOfThreadCache(&c.Spec),
-		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec),
+		warnOfGuardUsers(&c.Spec), warnOfDeletion(&c.Spec), warnOfRouterImage(c.Spec.Router),
 	}, func(warning string) bool { return warning == "" })
 	return slices.Concat(out, flowControlWarnings(&c.Spec), variableWarnings(&c.Spec), clusterBackupWarnings(c))
 }

@@ -252,7 +252,7 @@ func withOverdue(v View, d Decision) Decision {
 	if d.Persist != nil && d.Persist.Step != v.HA.Step {
 		return d
 	}
-	if v.HA.Step != "" && !v.HA.StepDeadline.IsZero() && v.Now.After(v.HA.StepDeadline) {
+	if v.HA.Step != "" && !v.HA.StepDeadline.IsZero() && v.Now.After(v.stepDeadline()) {
 		d.Because = append(slices.Clone(d.Because), "step "+v.HA.Step+" is overdue")
 	}
 	return d

@@ -80,3 +80,14 @@ func TestOversizedDiscardDoesNotBlockDecisions(t *testing.T) {
 		t.Errorf("a set that is too long to store was not left to the user: %s, stores %t", d.Reason, d.Persist != nil)
 	}
 }
+
+func TestSwitchoverWaitsWhileRoutersMoveSessions(t *testing.T) {
+	for moving, givesUp := range map[time.Duration]bool{0: true, 2 * time.Second: true, 4 * time.Second: false} {
+		v := healthyView(t, 3, 2)
+		v.HA.Step, v.HA.Target, v.HA.StepDeadline = "Switchover", "c-1", v.Now.Add(-3*time.Second)
+		change(v, "c-0", func(_ *planner.Instance, r *planner.Report) { r.Moving = moving })
+		if d := planner.Plan(v); (d.Reason == planner.ReasonSwitchoverGivenUp) != givesUp {
+			t.Errorf("3s after the deadline, with a move of %s: %s %q", moving, d.Reason, d.Because)
+		}
+	}
+}

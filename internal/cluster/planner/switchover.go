@@ -14,6 +14,8 @@ const (
 
 	// switchoverTimeout is the default of Spec.SwitchoverTimeout: how long clients are blocked while commits finish.
 	switchoverTimeout = 5 * time.Second
+	// maxMoving is more than an instance waits for the routers.
+	maxMoving = 15 * time.Second
 )
 
 // A switchover closes the old primary gracefully and waits until the replicas have all its transactions. Until the
@@ -238,7 +240,7 @@ func switchOver(v View) (Decision, bool) {
 			return d, true
 		}
 	}
-	if !v.Now.After(v.HA.StepDeadline) {
+	if !v.Now.After(v.stepDeadline()) {
 		return Decision{}, false
 	}
 	all, running, _ := electable(v)
@@ -246,6 +248,15 @@ func switchOver(v View) (Decision, bool) {
 		return startElection(v, whyTimedOut(p, r)+", and it must be replaced"), true
 	}
 	return abortSwitchover(v, whyTimedOut(p, r)), true
+}
+
+// stepDeadline extends that of a switchover by the time in which the routers moved sessions, because that depends on
+// their number and the primary still accepts writes.
+func (v View) stepDeadline() time.Time {
+	if _, r, _ := v.primary(); v.HA.Step == stepSwitchover {
+		return v.HA.StepDeadline.Add(min(r.Moving, maxMoving))
+	}
+	return v.HA.StepDeadline
 }
 
 // targetLost returns why the target can no longer take over, or "" if it can.

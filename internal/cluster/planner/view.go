@@ -281,6 +281,8 @@ type Report struct {
 	Blocked bool
 	// LongWrite is zero for a replica, and for releases before 0.6.0.
 	LongWrite LongWrite
+	// Moving is how long the routers have taken to move their sessions away from a closing primary, in whole seconds.
+	Moving time.Duration
 }
 
 // LongWrite describes the statements on a primary that a switchover would have to wait for.

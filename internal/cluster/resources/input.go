@@ -23,8 +23,6 @@ type Platform struct {
 	// MySQLImages maps MySQL versions to images and takes precedence over MySQLRepository. OLM sets them by digest, so
 	// that the mirror of an air-gapped cluster contains exactly the image that is used.
 	MySQLImages map[string]string
-	// RouterImage replaces the default image of the router, if it is set.
-	RouterImage string
 	// OperatorNamespace is the namespace of the operator's pods. It is empty if the operator runs outside the cluster.
 	OperatorNamespace string
 	// ClusterDomain is the DNS domain of the Kubernetes cluster. Empty means cluster.local.

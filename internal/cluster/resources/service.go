@@ -64,7 +64,7 @@ func headless(in Input) *corev1ac.ServiceApplyConfiguration {
 			WithPorts(
 				ServicePort(naming.PortNameMySQL, naming.PortMySQL),
 				ServicePort(naming.PortNameManager, naming.PortManager),
-				ServicePort(naming.PortNameProbes, naming.PortProbes), // for the router's checks
+				ServicePort(naming.PortNameProbes, naming.PortProbes), // for HAProxy's checks
 			))
 }
 

@@ -188,6 +188,9 @@ func buildRole(s *scope, header *wire.Order, o planner.Order) (*wire.RoleOrder, 
 		order.Members = fromMembers(o.Members, s.replicationKey)
 		order.WaitFor = int32(o.WaitFor) //nolint:gosec // the list, and one more for each newcomer of an unfinished shrink
 		order.Open, order.Drain = o.Open, o.Drain
+		if o.Drain {
+			order.Successor = s.ha().Target
+		}
 		if o.Open && header.GetFollowing() {
 			host := naming.ServiceHost(s.cluster.Namespace, feedService(s.cluster))
 			order.Open, order.Feed = false, net.JoinHostPort(host, strconv.Itoa(naming.PortMySQL))

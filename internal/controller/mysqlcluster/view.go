@@ -58,8 +58,8 @@ func viewSpec(cluster *mysqlv1.MySQLCluster) planner.Spec {
 	}
 }
 
-// leastRoutedSwitchover is twice the second for which a primary drains the router's sessions. With less, a busy session
-// would abort every switchover.
+// leastRoutedSwitchover is twice the second for which a primary waits for the router's sessions. With less, a busy
+// session would abort every switchover.
 const leastRoutedSwitchover = 2 * time.Second
 
 func switchoverTimeout(spec *mysqlv1.MySQLClusterSpec) time.Duration {

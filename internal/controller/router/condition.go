@@ -3,6 +3,7 @@
 package router
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -14,25 +15,25 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
-	build "github.com/keelson-dev/mysql-operator/internal/cluster/resources/router"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
 // +kubebuilder:rbac:groups=mysql.keelson.dev,resources=mysqlclusters/status,verbs=patch
 
-// facts is what the condition is computed from.
+// facts is what the decisions are made from.
 type facts struct {
 	cluster    *mysqlv1.MySQLCluster
 	platform   resources.Platform
 	deployment *appsv1.Deployment
+	instances  []corev1.Pod
 	failed     error
 }
 
 // condition returns RouterReady. Its messages omit the number of pods, so that autoscaling does not write the status.
 func (f facts) condition() kube.Condition {
 	c := kube.Condition{Type: mysqlv1.ConditionRouterReady, Status: metav1.ConditionFalse}
-	switch restart := operation.RestartRequired(f.cluster); {
+	switch restart := cmp.Or(operation.RestartRequired(f.cluster), f.unreachableManager()); {
 	case f.failed != nil:
 		c.Reason, c.Message = mysqlv1.ReasonRouterFailed, f.failed.Error()
 	case hibernates(f.cluster):
@@ -45,6 +46,9 @@ func (f facts) condition() kube.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonRouterAvailable
 		c.Message = fmt.Sprintf("%s accepts writes on port %d and reads on port %d",
 			naming.Router(f.cluster.Name), naming.PortRouterWrites, naming.PortRouterReads)
+		if f.runsHAProxy() {
+			c.Message += "; its pods run HAProxy, which moves no sessions and gets no changes, until the cluster is restarted"
+		}
 	}
 	return c
 }
@@ -55,8 +59,11 @@ func (f facts) whyUnavailable() string {
 			return c.Message
 		}
 	}
-	return fmt.Sprintf("a new pod waits until it reaches an instance in the DNS domain %s; if this persists, check `kubectl describe pod -l %s=%s`",
-		build.Domain(f.platform), naming.LabelRouterOf, f.cluster.Name)
+	if f.awaitsPrimary() {
+		return "the pods are created once there is a primary, so that they can avoid its node"
+	}
+	return fmt.Sprintf("a new pod waits until it reaches an instance manager; if this persists, check `kubectl logs -l %s=%s`",
+		naming.LabelRouterOf, f.cluster.Name)
 }
 
 // report writes the condition if it has changed, or removes it if want is nil.

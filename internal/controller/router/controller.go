@@ -76,7 +76,8 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 
 // podChanged also compares the UID, because a pod that was recreated while a watch was down appears as an update.
 func podChanged(e event.UpdateEvent) bool {
-	return servesReads(e.ObjectOld) != servesReads(e.ObjectNew) || e.ObjectOld.GetUID() != e.ObjectNew.GetUID()
+	before, after := e.ObjectOld, e.ObjectNew
+	return servesReads(before) != servesReads(after) || isPrimary(before) != isPrimary(after) || before.GetUID() != after.GetUID()
 }
 
 // Reconcile reconciles the router of one cluster.
@@ -107,12 +108,12 @@ func (r *Reconciler) reconcileRouter(ctx context.Context, cluster *mysqlv1.MySQL
 	if !r.sendSelection(ctx, cluster, pods.Items) {
 		result.RequeueAfter = resendInterval
 	}
-	f := facts{cluster: cluster, platform: r.Platform}
+	f := facts{cluster: cluster, platform: r.Platform, instances: pods.Items}
 	if f.deployment, err = r.findDeployment(ctx, cluster); err != nil {
 		return ctrl.Result{}, err
 	}
 	if mayChange(cluster) {
-		f.failed = r.applyObjects(ctx, cluster, f.deployment, pods.Items)
+		f.failed = r.applyObjects(ctx, f)
 	}
 	if err := errors.Join(f.failed, r.report(ctx, cluster, new(f.condition()))); err != nil {
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to reconcile the router")

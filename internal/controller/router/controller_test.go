@@ -5,6 +5,7 @@ package router
 import (
 	"context"
 	"errors"
+	"fmt"
 	"net/http"
 	"strings"
 	"sync"
@@ -20,6 +21,7 @@ import (
 	"k8s.io/apimachinery/pkg/api/meta"
 	"k8s.io/apimachinery/pkg/api/resource"
 	"k8s.io/apimachinery/pkg/types"
+	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"k8s.io/client-go/rest"
 	"k8s.io/utils/clock"
 	ctrl "sigs.k8s.io/controller-runtime"
@@ -28,6 +30,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
+	build "github.com/keelson-dev/mysql-operator/internal/cluster/resources/router"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -88,7 +91,8 @@ func newFixture(t *testing.T) *fixture {
 	f.reconciler.Metrics, err = metrics.New(f.registry)
 	f.must(err)
 	f.cluster.Namespace, f.cluster.Name = server.Namespace(t), "db"
-	f.cluster.Spec = mysqlv1.MySQLClusterSpec{Version: "9.7.4", Router: &mysqlv1.RouterSpec{}}
+	f.reconciler.Platform.OperatorImage = "example.com/operator:1"
+	f.cluster.Spec = mysqlv1.MySQLClusterSpec{Version: "9.7.4", Replicas: new(int32(1)), Router: &mysqlv1.RouterSpec{}}
 	f.cluster.Spec.Storage.Size = resource.MustParse("1Gi")
 	f.must(f.api.Create(t.Context(), f.cluster))
 	return f
@@ -174,17 +178,17 @@ func (f *fixture) expectReadyPods(want ...float64) {
 func TestObjectsFollowTheSpec(t *testing.T) {
 	f := newFixture(t)
 	f.reconcile(`{}`, mysqlv1.ReasonRouterUnavailable)
-	f.expectObjects(6)
+	f.expectObjects(5)
 	f.expectReadyPods(0)
 	f.expectRest(mysqlv1.ReasonRouterUnavailable)
 	f.must(f.api.Status().Patch(t.Context(), f.deployment(2), merge(`{"status":{"replicas":2,"readyReplicas":1,"availableReplicas":1}}`)))
 	f.reconcile(`{"spec":{"networkPolicy":{"enabled":false}}}`, mysqlv1.ReasonRouterAvailable)
-	f.expectObjects(4)
+	f.expectObjects(3)
 	f.expectReadyPods(1)
 	f.reconcile(`{"spec":{"networkPolicy":null,"router":{"maxReplicas":3}}}`, mysqlv1.ReasonRouterAvailable)
-	f.expectObjects(7)
+	f.expectObjects(6)
 	f.reconcile(`{"metadata":{"annotations":{"`+naming.AnnotationPaused+`":"true"}},"spec":{"router":null}}`, mysqlv1.ReasonRouterAvailable)
-	f.expectObjects(7)
+	f.expectObjects(6)
 	f.reconcile(`{"metadata":{"annotations":null}}`, "")
 	f.expectObjects(0)
 	f.expectReadyPods()
@@ -198,7 +202,7 @@ func TestReplicaCountIsLeftToTheAutoscaler(t *testing.T) {
 	f.reconcile(`{"spec":{"router":{"replicas":2,"maxReplicas":6}}}`, waiting)
 	f.must(f.api.Patch(t.Context(), f.deployment(3), merge(`{"spec":{"replicas":5}}`), client.FieldOwner("autoscaler")))
 	f.expectRest(waiting)
-	f.reconcile(`{"spec":{"router":{"image":"example.com/haproxy:3"}}}`, waiting)
+	f.reconcile(`{"spec":{"router":{"resources":{"limits":{"cpu":"1"}}}}}`, waiting)
 	f.deployment(5)
 
 	f.must(f.api.Status().Patch(t.Context(), f.cluster, merge(`{"status":{"scaling":{"step":"`+string(mysqlv1.ScalingClosing)+`"}}}`)))
@@ -209,7 +213,7 @@ func TestReplicaCountIsLeftToTheAutoscaler(t *testing.T) {
 	f.must(f.api.Patch(t.Context(), f.deployment(2), merge(`{"spec":{"replicas":4}}`), client.FieldOwner("autoscaler")))
 	f.reconcile(`{"spec":{"router":{"maxReplicas":null}}}`, waiting)
 	f.deployment(2)
-	f.expectObjects(6)
+	f.expectObjects(5)
 }
 
 func TestServiceOfAnotherApplicationIsLeftAlone(t *testing.T) {
@@ -275,5 +279,66 @@ func TestInvalidRouterIsRejectedWithAMessage(t *testing.T) {
 		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: got %v, want %q", router, err, want)
 		}
+	}
+}
+
+// instance creates or replaces the pod of the primary.
+func (f *fixture) instance(managerImage string) {
+	f.Helper()
+	pod := &corev1.Pod{Namespace: f.cluster.Namespace, Name: "db-0", Labels: resources.Labels(f.cluster), Spec: corev1.PodSpec{
+		InitContainers: []corev1.Container{{Name: naming.ContainerInstall, Image: managerImage}},
+		Containers:     []corev1.Container{{Name: "mysql", Image: "mysql"}},
+	}}
+	pod.Labels[naming.LabelRole] = naming.RolePrimary
+	f.must(client.IgnoreNotFound(f.api.Delete(f.Context(), pod)))
+	f.must(f.api.Create(f.Context(), pod))
+}
+
+func (f *fixture) expectImage(want string) {
+	f.Helper()
+	if got := f.deployment(2).Spec.Template.Spec.Containers; len(got) != 1 || got[0].Image != want {
+		f.Errorf("the containers are %+v, want one with %s", got, want)
+	}
+}
+
+func TestPodsAreReplacedWithTheInstancesOrForTheirSettings(t *testing.T) {
+	const waiting, first, second, third = mysqlv1.ReasonRouterUnavailable, "example.com/operator:1", "example.com/operator:2", "example.com/operator:3"
+	f := newFixture(t)
+	f.reconcile(`{"spec":{"replicas":3}}`, waiting)
+	f.expectObjects(4)
+	f.instance(first)
+	f.reconcile(`{}`, waiting)
+	f.reconciler.Platform.OperatorImage = second
+	f.expectRest(waiting)
+	f.expectImage(first)
+	f.instance(second)
+	f.reconcile(`{}`, waiting)
+	f.expectImage(second)
+	f.reconciler.Platform.OperatorImage = third
+	f.reconcile(`{"spec":{"router":{"resources":{"limits":{"cpu":"1"}}}}}`, waiting)
+	f.expectImage(third)
+}
+
+func TestHAProxyStaysUntilTheInstancesAreRestarted(t *testing.T) {
+	const waiting, haproxy = mysqlv1.ReasonRouterUnavailable, "example.com/haproxy:3"
+	f := newFixture(t)
+	f.instance("example.com/operator:0.5.0")
+	f.must(f.api.Status().Patch(t.Context(), f.cluster, merge(`{"status":{"instances":[{"name":"db-0","managerVersion":"0.5.0"}]}}`)))
+	f.reconcile(`{}`, mysqlv1.ReasonRestartRequired)
+	old, err := build.Deployment(resources.Input{Cluster: f.cluster})
+	f.must(err)
+	old.Spec.WithReplicas(2).Template.Spec.Containers[0].WithName(naming.ContainerHAProxy).WithImage(haproxy)
+	config := resources.Owned(f.cluster, corev1ac.ConfigMap("db-router", f.cluster.Namespace)).WithLabels(build.Selector(f.cluster))
+	f.must(errors.Join(apply(t.Context(), f.reconciler.Client, kube.Deployments(), old), apply(t.Context(), f.reconciler.Client, kube.ConfigMaps(), config)))
+	f.reconcile(`{"spec":{"router":{"resources":{"limits":{"cpu":"1"}}}}}`, waiting)
+	f.expectImage(haproxy)
+	f.instance(f.reconciler.Platform.OperatorImage)
+	f.reconcile(`{}`, waiting)
+	f.expectImage(f.reconciler.Platform.OperatorImage)
+	for updated, objects := range []int{6, 6, 5} {
+		d := f.deployment(2)
+		f.must(f.api.Status().Patch(t.Context(), d, merge(fmt.Sprintf(`{"status":{"observedGeneration":%d,"replicas":2,"updatedReplicas":%d}}`, d.Generation, updated))))
+		f.reconcile(`{}`, waiting)
+		f.expectObjects(objects)
 	}
 }

@@ -44,57 +44,63 @@ func (r *Reconciler) findDeployment(ctx context.Context, c *mysqlv1.MySQLCluster
 	return deployment, nil
 }
 
-// applyObjects stops at the first failure before the Deployment. Its pods would otherwise start with an outdated
-// configuration, or admit clients that spec.networkPolicy excludes.
-func (r *Reconciler) applyObjects(ctx context.Context, c *mysqlv1.MySQLCluster, live *appsv1.Deployment, instances []corev1.Pod) error {
-	in := resources.Input{Cluster: c, Platform: r.Platform}
-	config, err := build.Config(in)
-	if err != nil {
+// applyObjects stops at a failure before the Deployment. Its pods would otherwise admit clients that spec.networkPolicy
+// excludes.
+func (r *Reconciler) applyObjects(ctx context.Context, f facts) error {
+	c := f.cluster
+	if err := r.applyNetworkPolicies(ctx, c, f.instances); err != nil {
 		return err
 	}
-	if err := errors.Join(r.applyNetworkPolicies(ctx, c, instances), apply(ctx, r.Client, kube.ConfigMaps(), build.ConfigMap(c, config))); err != nil {
+	if err := r.applyDeployment(ctx, f); err != nil {
 		return err
 	}
-	if err := r.applyDeployment(ctx, in, config, live); err != nil {
-		return err
-	}
-	return errors.Join(
+	err := errors.Join(
 		apply(ctx, r.Client, kube.Services(), build.Service(c)),
 		apply(ctx, r.Client, kube.PodDisruptionBudgets(), build.PodDisruptionBudget(c)),
 		r.applyAutoscaler(ctx, c),
 	)
+	if f.hasReplacedHAProxy() {
+		return errors.Join(err, kube.DeleteOwned(ctx, r.Client, c, naming.Router(c.Name), &corev1.ConfigMap{}))
+	}
+	return err
 }
 
-func (r *Reconciler) applyDeployment(ctx context.Context, in resources.Input, config string, live *appsv1.Deployment) (err error) {
+func (r *Reconciler) applyDeployment(ctx context.Context, f facts) (err error) {
+	if f.awaitsPrimary() {
+		return nil
+	}
+	in := resources.Input{Cluster: f.cluster, Platform: f.platform}
 	if in.Platform.AssignsUsers {
 		if in.Platform.AssignsUsers, err = r.Client.NamespaceAssignsUsers(ctx, in.Cluster.Namespace); err != nil {
 			return err
 		}
 	}
-	want, err := build.Deployment(in, config)
+	want, err := build.Deployment(in)
 	if err != nil {
 		return err
 	}
-	if want.Spec.Replicas, err = replicasToApply(in.Cluster, live); err != nil {
-		return err
+	owned, err := appsv1ac.ExtractDeployment(f.deployment, naming.OwnerRouter)
+	if err != nil {
+		return fmt.Errorf("read field ownership of %s: %w", f.deployment.Name, err)
 	}
+	applied := ptr.Deref(owned.Spec, appsv1ac.DeploymentSpecApplyConfiguration{})
+	if applied.Template != nil && f.keepsPods(want.Spec.Template.Annotations[naming.AnnotationConfigHash]) {
+		want.Spec.Template = applied.Template
+	}
+	want.Spec.Replicas = replicasToApply(in.Cluster, f.deployment, applied.Replicas)
 	return apply(ctx, r.Client, kube.Deployments(), want)
 }
 
 // replicasToApply returns nil once the autoscaler has taken over the field. Until then the operator keeps applying the
 // current value, because server-side apply would reset a field without an owner to 1.
-func replicasToApply(c *mysqlv1.MySQLCluster, live *appsv1.Deployment) (*int32, error) {
+func replicasToApply(c *mysqlv1.MySQLCluster, live *appsv1.Deployment, applied *int32) *int32 {
 	switch {
 	case hibernates(c):
-		return new(int32(0)), nil
+		return new(int32(0))
 	case c.Spec.Router.MaxReplicas == nil, ptr.Deref(live.Spec.Replicas, 0) == 0: // an autoscaler does not scale up from zero
-		return new(build.Replicas(c.Spec.Router)), nil
+		return new(build.Replicas(c.Spec.Router))
 	}
-	owned, err := appsv1ac.ExtractDeployment(live, naming.OwnerRouter)
-	if err != nil {
-		return nil, fmt.Errorf("read field ownership of %s: %w", live.Name, err)
-	}
-	return ptr.Deref(owned.Spec, appsv1ac.DeploymentSpecApplyConfiguration{}).Replicas, nil
+	return applied
 }
 
 func hibernates(c *mysqlv1.MySQLCluster) bool { return c.Status.ScalingStep().Hibernates() }

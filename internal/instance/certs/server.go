@@ -25,6 +25,8 @@ type Status struct {
 	Revision string
 	// Fingerprint identifies the certificate that mysqld presents, or will when it starts. It is "" for the operator's.
 	Fingerprint string
+	// Served is that certificate with its key, once mysqld has accepted it.
+	Served []byte
 	// Refusal is why mysqld does not present the certificate.
 	Refusal string
 }
@@ -52,9 +54,11 @@ func (l *Loader) Status() Status {
 
 func (l *Loader) setStatus(fingerprint, refusal string) {
 	u := &l.user
-	l.status.Store(&Status{
-		Anchors: u.anchors, Revision: servercert.Revision(u.anchors, u.mounted), Fingerprint: fingerprint, Refusal: refusal,
-	})
+	status := &Status{Anchors: u.anchors, Revision: servercert.Revision(u.anchors, u.mounted), Fingerprint: fingerprint, Refusal: refusal}
+	if fingerprint != "" {
+		status.Served = u.accepted
+	}
+	l.status.Store(status)
 }
 
 // readUserFiles reads the certificate before the anchors. If the kubelet updates the files in between, the anchors are

@@ -44,6 +44,10 @@ type Env struct {
 	Ask func(ctx context.Context, instance string) (*wire.AskReply, error)
 	// Peer returns a connection to another instance of the cluster, for the services of its components.
 	Peer func(instance string) (*grpc.ClientConn, error)
+	// Addresses returns the pod IPs that the operator has named.
+	Addresses func() []string
+	// UserCertificate returns the certificate and key from spec.tls.secretRef while mysqld presents them.
+	UserCertificate func() []byte
 	// Report changes what the components add to the following snapshots.
 	Report func(change func(*server.Reports))
 	// Log is named after the component.

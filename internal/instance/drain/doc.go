@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// Package drain lets the short transactions of the router's clients finish before a switchover closes the primary.
+// Package drain takes the router's sessions off an instance before a planned change closes it.
 //
-// Once every router pod holds new connections, each session that came through one is closed when it is idle and outside
-// a transaction. Its client reconnects, and is held until there is a primary. Other sessions are left alone, because
-// they would reconnect to this server.
+// A Move leads all router pods through the same steps, in which they move their sessions (ADR 0103). The HAProxy pods
+// of release 0.5.0 cannot do that. Once each of them holds new connections, a Drain closes their sessions between
+// transactions, and the clients reconnect (ADR 0085).
 //
-// A drain only reduces errors. The primary closes after Timeout whatever the drain has achieved (ADR 0085).
+// Both only prevent errors. The instance closes after a deadline, whatever they have achieved.
 package drain

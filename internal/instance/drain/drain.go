@@ -15,8 +15,8 @@ import (
 )
 
 const (
-	// Timeout bounds a drain. With a router, the operator allows a switchover at least twice as long, so that the primary
-	// can close and the target catch up.
+	// Timeout bounds the closing of HAProxy's sessions. With a router, the operator allows a switchover at least twice as
+	// long, so that the primary can close and the target catch up.
 	Timeout = time.Second
 	// pollInterval is short, because a busy pool leaves a connection idle for only a few milliseconds.
 	pollInterval = time.Millisecond
@@ -28,6 +28,7 @@ var errUntracked = errors.New("performance_schema does not record transactions a
 type Drain struct {
 	deadline time.Time
 	ended    atomic.Bool
+	move     *Move
 
 	// The other fields belong to the drain's goroutine.
 
@@ -42,13 +43,13 @@ type Drain struct {
 // Start starts a drain in the background. Without a router, it ends at once. It uses one connection of db at a time.
 func Start(ctx context.Context, db *mysql.Server, routers *Routers, log logr.Logger) *Drain {
 	began := time.Now()
-	d := &Drain{deadline: began.Add(Timeout), killed: map[uint64]bool{}}
+	d := &Drain{deadline: began.Add(Timeout), killed: map[uint64]bool{}, move: routers.Moves.Begin(log)}
 	if len(routers.current(began)) == 0 {
-		d.Stop()
+		d.ended.Store(true)
 		return d
 	}
 	go func() {
-		defer d.Stop()
+		defer d.ended.Store(true)
 		finished, err := d.run(ctx, db, routers)
 		if err != nil {
 			log.Error(err, "Failed to drain the router's sessions")
@@ -59,13 +60,24 @@ func Start(ctx context.Context, db *mysql.Server, routers *Routers, log logr.Log
 	return d
 }
 
-// Running reports whether the primary should stay open. It is false after Timeout even if a query of the drain hangs.
-func (d *Drain) Running() bool { return d != nil && !d.ended.Load() && time.Now().Before(d.deadline) }
+// Running reports whether the primary should stay open. It becomes false even if a query of the drain hangs.
+func (d *Drain) Running() bool { return d != nil && (d.move.Running() || d.closesSessions()) }
+
+func (d *Drain) closesSessions() bool { return !d.ended.Load() && time.Now().Before(d.deadline) }
+
+// MovingTime returns how long the move has taken.
+func (d *Drain) MovingTime() time.Duration {
+	if d == nil {
+		return 0
+	}
+	return d.move.Took()
+}
 
 // Stop ends the drain without waiting. It does not cancel a query, which would cost the pool a connection.
 func (d *Drain) Stop() {
 	if d != nil {
 		d.ended.Store(true)
+		d.move.Stop()
 	}
 }
 
@@ -76,7 +88,7 @@ func (d *Drain) run(ctx context.Context, db *mysql.Server, routers *Routers) (fi
 	} else if !tracks {
 		return false, errUntracked
 	}
-	for ; d.Running(); time.Sleep(pollInterval) {
+	for ; d.closesSessions(); time.Sleep(pollInterval) {
 		now := time.Now()
 		pods := routers.current(now)
 		if !pods.hold(now) {
@@ -101,7 +113,7 @@ func (d *Drain) closeIdle(ctx context.Context, db *mysql.Server, pods routerPods
 	d.fastest = min(took, cmp.Or(d.fastest, took))
 	idle, left := decide(clients, pods)
 	for _, c := range idle {
-		if !d.Running() || !mayClose(c, time.Since(due), asked.Sub(d.firstAsked)) {
+		if !d.closesSessions() || !mayClose(c, time.Since(due), asked.Sub(d.firstAsked)) {
 			left++
 			continue
 		}

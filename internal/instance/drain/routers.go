@@ -20,8 +20,11 @@ const (
 	maxRouters = 1024
 )
 
-// Routers records the checks of the primary's role endpoint. The zero value is ready to use.
+// Routers holds the router pods. Those with HAProxy are known by their checks of the primary's role endpoint. The zero
+// value is ready to use.
 type Routers struct {
+	Moves Moves
+
 	mu   sync.Mutex
 	pods routerPods
 }

@@ -109,6 +109,19 @@ func (b *Book) Address(instance string) string {
 	return ""
 }
 
+// Addresses returns all addresses, sorted.
+func (b *Book) Addresses() (list []string) {
+	if b == nil {
+		return nil
+	}
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, address := range slices.SortedFunc(maps.Values(b.addresses), netip.Addr.Compare) {
+		list = append(list, address.String())
+	}
+	return list
+}
+
 // write overwrites the file in place with a single write, padded with empty lines. The file is bind-mounted, so it
 // cannot be replaced, and mysqld may be reading it. A failed write is retried at the next call; otherwise mysqld would
 // keep using a dead address instead of DNS. The caller holds b.mu or has not shared b yet.

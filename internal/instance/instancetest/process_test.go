@@ -130,7 +130,7 @@ func runManager(file string) error {
 		progress.New(s.Cluster),
 		spill.New(cfg.Paths, guarding.DB),
 		querylog.New(cfg.Paths),
-		routing.New(cfg.Paths, s.Namespace, s.Cluster, cfg.Routers),
+		routing.New(cfg.Paths, s.Namespace, s.Cluster, cfg.Routers, guarding.DB),
 		scheduler.New(cfg.Paths, cmp.Or(s.EventsOwner, s.Namespace+"/"+s.Cluster)),
 	}
 	if s.Sampling {

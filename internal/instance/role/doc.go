@@ -7,7 +7,7 @@
 //	          (with a source that has all local transactions: start receiver) → accept reads
 //	primary:  apply backlog, remove channel → set count → admit members, evict others → read barrier →
 //	          (open: all members hold the executed set and are connected → writable → online) or
-//	          (drain: close the router's sessions → read-only → no commit waits → disconnect clients →
+//	          (drain: move the router's sessions → read-only → no commit waits → disconnect clients →
 //	          disable semi-sync source)
 //
 // Safety depends on the order of the steps; see HA rules A1, A5, A6, B3, F2, F7, F8 and F9.

@@ -321,8 +321,7 @@ func listKey(want Primary) string {
 func (p *pass) closeFirst(want Primary) error {
 	p.Memory.serves = p.Memory.serves && want.Open
 	if !want.Drain {
-		p.Memory.draining.Stop()
-		p.Memory.draining = nil
+		p.Memory.endDrain()
 	}
 	if want.Open || want.Drain {
 		return nil

@@ -51,6 +51,7 @@ func (p *pass) stopReceiver(within time.Duration) error {
 // (HA rule F7). It does so only while no commit waits, because releasing one would report it as successful.
 func (p *pass) stopServing() error {
 	p.Memory.admitted, p.Memory.barrier, p.Memory.closed, p.Memory.serves = nil, nil, false, false
+	defer p.Memory.endDrain()
 	if err := p.close(); err != nil || p.stalled != nil {
 		return err
 	}

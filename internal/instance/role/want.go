@@ -144,10 +144,24 @@ func (m *Memory) Barrier() (gtid.Set, bool) {
 }
 
 // Successor returns the memory for the next mysqld, which can be ready before the Service has changed. m is nil
-// before the first.
+// before the first. It ends the drain of the previous one.
 func (m *Memory) Successor() *Memory {
+	if m != nil {
+		m.endDrain()
+	}
 	return &Memory{wasPrimary: m != nil && (m.wasPrimary || m.opened || m.demoted || !m.sweepAt.IsZero())}
 }
+
+func (m *Memory) endDrain() {
+	m.draining.Stop()
+	m.draining = nil
+}
+
+// MovingTime returns how long the routers have taken to move their sessions for the current order to close.
+func (m *Memory) MovingTime() time.Duration { return m.draining.MovingTime() }
+
+// SweepsSoon reports whether a former primary has yet to disconnect its clients once more.
+func (m *Memory) SweepsSoon() bool { return !m.sweepAt.IsZero() }
 
 // Opened reports whether this process was opened to clients.
 func (m *Memory) Opened() bool { return m.opened }

@@ -4,15 +4,13 @@ package routing
 
 import (
 	"context"
+	"database/sql"
 	"errors"
 	"io/fs"
 	"net/http"
-	"net/netip"
 	"os"
 	"path/filepath"
-	"sync"
 	"sync/atomic"
-	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -32,13 +30,17 @@ const (
 	fileMode     = 0o640
 )
 
-// New returns the component, its gRPC service and its endpoints. It records the checks for writes in routers.
-func New(paths layout.Paths, namespace, cluster string, routers *drain.Routers) component.Registration {
-	s := &service{path: filepath.Join(paths.Run, selectedFile), answer: naming.RoleAnswer(namespace, cluster)}
+// New returns the component, its gRPC service and its endpoints. It records the router pods in routers, and borrows a
+// connection from db.
+func New(paths layout.Paths, namespace, cluster string, routers *drain.Routers, db func() *sql.DB) component.Registration {
+	s := &service{path: filepath.Join(paths.Run, selectedFile), answer: naming.RoleAnswer(namespace, cluster), moves: &routers.Moves, db: db}
+	router := []string{naming.IdentityRouter}
 	return component.Registration{
 		Name:      "routing",
 		Component: s,
-		Services:  server.ForOperator(&wire.Routing_ServiceDesc, s, "SetReads"),
+		Services: []server.Service{{Desc: &wire.Routing_ServiceDesc, Impl: s, Callers: map[string][]string{
+			"SetReads": {naming.IdentityOperator}, "Guide": router, "InspectSessions": router, "ListVariables": router,
+		}}},
 		Endpoints: map[string]http.Handler{
 			naming.RoleEndpointPrimary: s.endpoint(forWrites, routers.Record),
 			naming.RoleEndpointReplica: s.endpoint(func(latest *wire.Snapshot) verdict { return forReads(latest, s.selected()) }, nil),
@@ -49,11 +51,13 @@ func New(paths layout.Paths, namespace, cluster string, routers *drain.Routers) 
 type service struct {
 	wire.UnimplementedRoutingServer
 	path, answer string
+	moves        *drain.Moves
+	db           func() *sql.DB
 	// env is nil until Run has been called.
 	env atomic.Pointer[component.Env]
 }
 
-// Run implements component.Component. It only gives the endpoints access to the snapshot.
+// Run implements component.Component. It only gives the handlers access to the snapshot.
 func (s *service) Run(_ context.Context, env component.Env) error {
 	s.env.Store(&env)
 	return nil
@@ -85,29 +89,4 @@ func (s *service) latest() *wire.Snapshot {
 	}
 	latest, _ := env.Latest()
 	return latest
-}
-
-// endpoint passes each answer to record, unless that is nil.
-func (s *service) endpoint(decide func(*wire.Snapshot) verdict, record func(drain.Answer)) http.Handler {
-	var mu sync.Mutex
-	var served time.Time
-	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		v, now := decide(s.latest()), time.Now()
-		mu.Lock()
-		if v = withGrace(v, served, now); v == serve {
-			served = now
-		}
-		mu.Unlock()
-		if from, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && record != nil {
-			record(drain.Answer{To: from.Addr(), At: now, Accepts: v == serve})
-		}
-		switch v {
-		case serve:
-			_, _ = w.Write([]byte(s.answer + "\n")) // fails only if the client has disconnected
-		case keep:
-			http.Error(w, "no new connections", int(v))
-		case down:
-			http.Error(w, "not serving", int(v))
-		}
-	})
 }

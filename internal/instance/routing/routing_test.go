@@ -41,6 +41,7 @@ func TestVerdictFollowsTheSnapshot(t *testing.T) {
 		"deposed, still open":  {running(primary, func(s *wire.Snapshot) { s.Marker.Role = wire.Role_ROLE_FENCED }), down, keep},
 		"replica":              {running(replica, nil), down, serve},
 		"terminating replica":  {running(replica, func(s *wire.Snapshot) { s.StopRequested = true }), down, keep},
+		"former primary":       {running(replica, func(s *wire.Snapshot) { s.Server.DisconnectsSoon = true }), down, keep},
 		"frozen replica":       {running(replica, unresponsive), down, down},
 	} {
 		if writes, reads := forWrites(c.snapshot), forReads(c.snapshot, true); writes != c.writes || reads != c.reads {
@@ -49,9 +50,18 @@ func TestVerdictFollowsTheSnapshot(t *testing.T) {
 	}
 }
 
+func TestClosingPrimaryServesUntilAllRoutersAreReady(t *testing.T) {
+	closing := running(wire.Role_ROLE_PRIMARY, func(s *wire.Snapshot) { s.Marker.Drain, s.Marker.Primary = true, "db-0" })
+	for step, want := range map[wire.MoveStep]verdict{wire.MoveStep_MOVE_STEP_PREPARE: serve, wire.MoveStep_MOVE_STEP_HOLD: keep} {
+		if got := routeOf(closing, false, &wire.Move{Id: 1, Step: step}, "db-1"); got.GetWrites() != want || got.GetPrimary() != "db-1" {
+			t.Errorf("%s: got %v, want %s", step, got, want)
+		}
+	}
+}
+
 func start(t *testing.T, run string, latest *wire.Snapshot) component.Registration {
 	t.Helper()
-	r := New(layout.Paths{Run: run}, "shop", "db", &drain.Routers{})
+	r := New(layout.Paths{Run: run}, "shop", "db", &drain.Routers{}, nil)
 	env := component.Env{Latest: func() (*wire.Snapshot, <-chan struct{}) { return latest, nil }}
 	if err := r.Component.Run(t.Context(), env); err != nil {
 		t.Fatal(err)
@@ -61,9 +71,10 @@ func start(t *testing.T, run string, latest *wire.Snapshot) component.Registrati
 
 func expect(t *testing.T, r component.Registration, path string, want verdict) {
 	t.Helper()
+	codes := map[verdict]int{serve: http.StatusOK, keep: http.StatusNotFound, down: http.StatusServiceUnavailable}
 	got := httptest.NewRecorder()
 	component.Set{r}.WithEndpoints(http.NotFoundHandler()).ServeHTTP(got, httptest.NewRequest(http.MethodGet, path, nil))
-	if named := strings.Contains(got.Body.String(), naming.RoleAnswer("shop", "db")); got.Code != int(want) || named != (want == serve) {
+	if named := strings.Contains(got.Body.String(), naming.RoleAnswer("shop", "db")); got.Code != codes[want] || named != (want == serve) {
 		t.Errorf("%s answers %d %q, want %d", path, got.Code, got.Body, want)
 	}
 }

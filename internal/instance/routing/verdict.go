@@ -3,24 +3,18 @@
 package routing
 
 import (
-	"net/http"
-	"time"
+	"cmp"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
-// verdict is an answer to the router, as an HTTP status.
-type verdict int
+type verdict = wire.Verdict
 
 const (
-	serve verdict = http.StatusOK
-	keep  verdict = http.StatusNotFound
-	down  verdict = http.StatusServiceUnavailable
+	serve = wire.Verdict_VERDICT_SERVE
+	keep  = wire.Verdict_VERDICT_KEEP
+	down  = wire.Verdict_VERDICT_DOWN
 )
-
-// grace is how long an instance that has stopped serving answers 404 instead of 503. HAProxy stops new connections
-// after one 404, but only after several 503s. It also lets sessions survive one slow ping.
-const grace = 2 * time.Second
 
 // forWrites keeps the sessions of a closed primary. Closing them would interrupt the commits that a switchover is
 // waiting for.
@@ -35,21 +29,28 @@ func forWrites(s *wire.Snapshot) verdict {
 }
 
 // forReads matches the -ro Service: a pod gets connections while it is selected, Ready and not terminating, and keeps
-// its sessions when it is no longer selected.
+// its sessions when it is no longer selected. A former primary gets none that it is about to close.
 func forReads(s *wire.Snapshot, selected bool) verdict {
 	switch {
 	case !s.GetReady():
 		return down
-	case selected && s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA && !s.GetStopRequested():
+	case selected && s.GetMarker().GetRole() == wire.Role_ROLE_REPLICA && !s.GetStopRequested() && !s.GetServer().GetDisconnectsSoon():
 		return serve
 	}
 	return keep
 }
 
-// withGrace returns the answer of an endpoint that last answered serve at the given time.
-func withGrace(v verdict, served, now time.Time) verdict {
-	if v == down && now.Sub(served) < grace {
-		return keep
+// routeOf lets a primary that has been told to close serve until all routers are ready to hold its sessions.
+func routeOf(s *wire.Snapshot, selected bool, move *wire.Move, successor string) *wire.Route {
+	route := &wire.Route{
+		Writes: forWrites(s), Reads: forReads(s, selected), Move: move,
+		Epoch: s.GetMarker().GetEpoch(), Primary: cmp.Or(successor, s.GetMarker().GetPrimary()),
 	}
-	return v
+	if route.GetWrites() != down {
+		route.Writes = keep
+		if s.GetServer().GetOpen() && !s.GetServer().GetReadOnly() && move.GetStep() != wire.MoveStep_MOVE_STEP_HOLD {
+			route.Writes = serve
+		}
+	}
+	return route
 }

@@ -25,6 +25,107 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+type Verdict int32
+
+const (
+	Verdict_VERDICT_UNSPECIFIED Verdict = 0
+	Verdict_VERDICT_SERVE       Verdict = 1 // it gets new sessions
+	Verdict_VERDICT_KEEP        Verdict = 2 // it keeps its sessions
+	Verdict_VERDICT_DOWN        Verdict = 3 // it loses them if that lasts
+)
+
+// Enum value maps for Verdict.
+var (
+	Verdict_name = map[int32]string{
+		0: "VERDICT_UNSPECIFIED",
+		1: "VERDICT_SERVE",
+		2: "VERDICT_KEEP",
+		3: "VERDICT_DOWN",
+	}
+	Verdict_value = map[string]int32{
+		"VERDICT_UNSPECIFIED": 0,
+		"VERDICT_SERVE":       1,
+		"VERDICT_KEEP":        2,
+		"VERDICT_DOWN":        3,
+	}
+)
+
+func (x Verdict) Enum() *Verdict {
+	p := new(Verdict)
+	*p = x
+	return p
+}
+
+func (x Verdict) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (Verdict) Descriptor() protoreflect.EnumDescriptor {
+	return file_routing_proto_enumTypes[0].Descriptor()
+}
+
+func (Verdict) Type() protoreflect.EnumType {
+	return &file_routing_proto_enumTypes[0]
+}
+
+func (x Verdict) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use Verdict.Descriptor instead.
+func (Verdict) EnumDescriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{0}
+}
+
+type MoveStep int32
+
+const (
+	MoveStep_MOVE_STEP_UNSPECIFIED MoveStep = 0
+	MoveStep_MOVE_STEP_PREPARE     MoveStep = 1 // park the idle sessions, while the others work
+	MoveStep_MOVE_STEP_HOLD        MoveStep = 2 // hold new sessions, and park the others between transactions
+)
+
+// Enum value maps for MoveStep.
+var (
+	MoveStep_name = map[int32]string{
+		0: "MOVE_STEP_UNSPECIFIED",
+		1: "MOVE_STEP_PREPARE",
+		2: "MOVE_STEP_HOLD",
+	}
+	MoveStep_value = map[string]int32{
+		"MOVE_STEP_UNSPECIFIED": 0,
+		"MOVE_STEP_PREPARE":     1,
+		"MOVE_STEP_HOLD":        2,
+	}
+)
+
+func (x MoveStep) Enum() *MoveStep {
+	p := new(MoveStep)
+	*p = x
+	return p
+}
+
+func (x MoveStep) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (MoveStep) Descriptor() protoreflect.EnumDescriptor {
+	return file_routing_proto_enumTypes[1].Descriptor()
+}
+
+func (MoveStep) Type() protoreflect.EnumType {
+	return &file_routing_proto_enumTypes[1]
+}
+
+func (x MoveStep) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use MoveStep.Descriptor instead.
+func (MoveStep) EnumDescriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{1}
+}
+
 type SetReadsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Selected      bool                   `protobuf:"varint,1,opt,name=selected,proto3" json:"selected,omitempty"`
@@ -105,6 +206,496 @@ func (*SetReadsReply) Descriptor() ([]byte, []int) {
 	return file_routing_proto_rawDescGZIP(), []int{1}
 }
 
+// Guidance is sent at each change, and four times a second.
+type Guidance struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Route         *Route                 `protobuf:"bytes,1,opt,name=route,proto3" json:"route,omitempty"` // absent if it has not changed
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Guidance) Reset() {
+	*x = Guidance{}
+	mi := &file_routing_proto_msgTypes[2]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Guidance) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Guidance) ProtoMessage() {}
+
+func (x *Guidance) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[2]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Guidance.ProtoReflect.Descriptor instead.
+func (*Guidance) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{2}
+}
+
+func (x *Guidance) GetRoute() *Route {
+	if x != nil {
+		return x.Route
+	}
+	return nil
+}
+
+// Route is an instance's state as far as a router needs it.
+type Route struct {
+	state  protoimpl.MessageState `protogen:"open.v1"`
+	Writes Verdict                `protobuf:"varint,1,opt,name=writes,proto3,enum=keelson.wire.v1.Verdict" json:"writes,omitempty"`
+	Reads  Verdict                `protobuf:"varint,2,opt,name=reads,proto3,enum=keelson.wire.v1.Verdict" json:"reads,omitempty"`
+	Epoch  int64                  `protobuf:"varint,3,opt,name=epoch,proto3" json:"epoch,omitempty"`
+	// primary names the instance that is the primary of that epoch, or that this one is handing over to.
+	Primary   string   `protobuf:"bytes,4,opt,name=primary,proto3" json:"primary,omitempty"`
+	Move      *Move    `protobuf:"bytes,5,opt,name=move,proto3" json:"move,omitempty"`           // absent unless sessions must leave
+	Addresses []string `protobuf:"bytes,6,rep,name=addresses,proto3" json:"addresses,omitempty"` // the pod IPs of other instances
+	// server_certificate is the chain and key that mysqld presents, in PEM. It is empty if the operator has issued them.
+	ServerCertificate []byte `protobuf:"bytes,7,opt,name=server_certificate,json=serverCertificate,proto3" json:"server_certificate,omitempty"`
+	unknownFields     protoimpl.UnknownFields
+	sizeCache         protoimpl.SizeCache
+}
+
+func (x *Route) Reset() {
+	*x = Route{}
+	mi := &file_routing_proto_msgTypes[3]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Route) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Route) ProtoMessage() {}
+
+func (x *Route) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[3]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Route.ProtoReflect.Descriptor instead.
+func (*Route) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{3}
+}
+
+func (x *Route) GetWrites() Verdict {
+	if x != nil {
+		return x.Writes
+	}
+	return Verdict_VERDICT_UNSPECIFIED
+}
+
+func (x *Route) GetReads() Verdict {
+	if x != nil {
+		return x.Reads
+	}
+	return Verdict_VERDICT_UNSPECIFIED
+}
+
+func (x *Route) GetEpoch() int64 {
+	if x != nil {
+		return x.Epoch
+	}
+	return 0
+}
+
+func (x *Route) GetPrimary() string {
+	if x != nil {
+		return x.Primary
+	}
+	return ""
+}
+
+func (x *Route) GetMove() *Move {
+	if x != nil {
+		return x.Move
+	}
+	return nil
+}
+
+func (x *Route) GetAddresses() []string {
+	if x != nil {
+		return x.Addresses
+	}
+	return nil
+}
+
+func (x *Route) GetServerCertificate() []byte {
+	if x != nil {
+		return x.ServerCertificate
+	}
+	return nil
+}
+
+// Move is a step of a planned change. The next begins when all routers have finished it.
+type Move struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint64                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"` // counts the moves of one manager
+	Step          MoveStep               `protobuf:"varint,2,opt,name=step,proto3,enum=keelson.wire.v1.MoveStep" json:"step,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *Move) Reset() {
+	*x = Move{}
+	mi := &file_routing_proto_msgTypes[4]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *Move) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*Move) ProtoMessage() {}
+
+func (x *Move) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[4]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use Move.ProtoReflect.Descriptor instead.
+func (*Move) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{4}
+}
+
+func (x *Move) GetId() uint64 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+func (x *Move) GetStep() MoveStep {
+	if x != nil {
+		return x.Step
+	}
+	return MoveStep_MOVE_STEP_UNSPECIFIED
+}
+
+type RouterReport struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Finished      *Move                  `protobuf:"bytes,1,opt,name=finished,proto3" json:"finished,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *RouterReport) Reset() {
+	*x = RouterReport{}
+	mi := &file_routing_proto_msgTypes[5]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *RouterReport) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*RouterReport) ProtoMessage() {}
+
+func (x *RouterReport) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[5]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use RouterReport.ProtoReflect.Descriptor instead.
+func (*RouterReport) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{5}
+}
+
+func (x *RouterReport) GetFinished() *Move {
+	if x != nil {
+		return x.Finished
+	}
+	return nil
+}
+
+type InspectSessionsRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Ids           []uint32               `protobuf:"varint,1,rep,packed,name=ids,proto3" json:"ids,omitempty"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectSessionsRequest) Reset() {
+	*x = InspectSessionsRequest{}
+	mi := &file_routing_proto_msgTypes[6]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectSessionsRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectSessionsRequest) ProtoMessage() {}
+
+func (x *InspectSessionsRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[6]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectSessionsRequest.ProtoReflect.Descriptor instead.
+func (*InspectSessionsRequest) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{6}
+}
+
+func (x *InspectSessionsRequest) GetIds() []uint32 {
+	if x != nil {
+		return x.Ids
+	}
+	return nil
+}
+
+type InspectSessionsReply struct {
+	state         protoimpl.MessageState   `protogen:"open.v1"`
+	States        map[uint32]*SessionState `protobuf:"bytes,1,rep,name=states,proto3" json:"states,omitempty" protobuf_key:"varint,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // omits a session whose state is unknown
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *InspectSessionsReply) Reset() {
+	*x = InspectSessionsReply{}
+	mi := &file_routing_proto_msgTypes[7]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *InspectSessionsReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*InspectSessionsReply) ProtoMessage() {}
+
+func (x *InspectSessionsReply) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[7]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use InspectSessionsReply.ProtoReflect.Descriptor instead.
+func (*InspectSessionsReply) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{7}
+}
+
+func (x *InspectSessionsReply) GetStates() map[uint32]*SessionState {
+	if x != nil {
+		return x.States
+	}
+	return nil
+}
+
+// SessionState has the fields of sessions.State.
+type SessionState struct {
+	state           protoimpl.MessageState `protogen:"open.v1"`
+	Isolation       string                 `protobuf:"bytes,1,opt,name=isolation,proto3" json:"isolation,omitempty"`
+	Locks           bool                   `protobuf:"varint,2,opt,name=locks,proto3" json:"locks,omitempty"`
+	TemporaryTables bool                   `protobuf:"varint,3,opt,name=temporary_tables,json=temporaryTables,proto3" json:"temporary_tables,omitempty"`
+	NamedStatements bool                   `protobuf:"varint,4,opt,name=named_statements,json=namedStatements,proto3" json:"named_statements,omitempty"`
+	ResourceGroup   bool                   `protobuf:"varint,5,opt,name=resource_group,json=resourceGroup,proto3" json:"resource_group,omitempty"`
+	UserVariables   []string               `protobuf:"bytes,6,rep,name=user_variables,json=userVariables,proto3" json:"user_variables,omitempty"`
+	unknownFields   protoimpl.UnknownFields
+	sizeCache       protoimpl.SizeCache
+}
+
+func (x *SessionState) Reset() {
+	*x = SessionState{}
+	mi := &file_routing_proto_msgTypes[8]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *SessionState) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*SessionState) ProtoMessage() {}
+
+func (x *SessionState) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[8]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use SessionState.ProtoReflect.Descriptor instead.
+func (*SessionState) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{8}
+}
+
+func (x *SessionState) GetIsolation() string {
+	if x != nil {
+		return x.Isolation
+	}
+	return ""
+}
+
+func (x *SessionState) GetLocks() bool {
+	if x != nil {
+		return x.Locks
+	}
+	return false
+}
+
+func (x *SessionState) GetTemporaryTables() bool {
+	if x != nil {
+		return x.TemporaryTables
+	}
+	return false
+}
+
+func (x *SessionState) GetNamedStatements() bool {
+	if x != nil {
+		return x.NamedStatements
+	}
+	return false
+}
+
+func (x *SessionState) GetResourceGroup() bool {
+	if x != nil {
+		return x.ResourceGroup
+	}
+	return false
+}
+
+func (x *SessionState) GetUserVariables() []string {
+	if x != nil {
+		return x.UserVariables
+	}
+	return nil
+}
+
+type ListVariablesRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListVariablesRequest) Reset() {
+	*x = ListVariablesRequest{}
+	mi := &file_routing_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListVariablesRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListVariablesRequest) ProtoMessage() {}
+
+func (x *ListVariablesRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListVariablesRequest.ProtoReflect.Descriptor instead.
+func (*ListVariablesRequest) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{9}
+}
+
+type ListVariablesReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Global        map[string]string      `protobuf:"bytes,1,rep,name=global,proto3" json:"global,omitempty" protobuf_key:"bytes,1,opt,name=key" protobuf_val:"bytes,2,opt,name=value"` // by the name of each session variable: its global value in JSON, or empty
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *ListVariablesReply) Reset() {
+	*x = ListVariablesReply{}
+	mi := &file_routing_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *ListVariablesReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*ListVariablesReply) ProtoMessage() {}
+
+func (x *ListVariablesReply) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use ListVariablesReply.ProtoReflect.Descriptor instead.
+func (*ListVariablesReply) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *ListVariablesReply) GetGlobal() map[string]string {
+	if x != nil {
+		return x.Global
+	}
+	return nil
+}
+
 var File_routing_proto protoreflect.FileDescriptor
 
 const file_routing_proto_rawDesc = "" +
@@ -112,9 +703,56 @@ const file_routing_proto_rawDesc = "" +
 	"\rrouting.proto\x12\x0fkeelson.wire.v1\"-\n" +
 	"\x0fSetReadsRequest\x12\x1a\n" +
 	"\bselected\x18\x01 \x01(\bR\bselected\"\x0f\n" +
-	"\rSetReadsReply2W\n" +
+	"\rSetReadsReply\"8\n" +
+	"\bGuidance\x12,\n" +
+	"\x05route\x18\x01 \x01(\v2\x16.keelson.wire.v1.RouteR\x05route\"\x91\x02\n" +
+	"\x05Route\x120\n" +
+	"\x06writes\x18\x01 \x01(\x0e2\x18.keelson.wire.v1.VerdictR\x06writes\x12.\n" +
+	"\x05reads\x18\x02 \x01(\x0e2\x18.keelson.wire.v1.VerdictR\x05reads\x12\x14\n" +
+	"\x05epoch\x18\x03 \x01(\x03R\x05epoch\x12\x18\n" +
+	"\aprimary\x18\x04 \x01(\tR\aprimary\x12)\n" +
+	"\x04move\x18\x05 \x01(\v2\x15.keelson.wire.v1.MoveR\x04move\x12\x1c\n" +
+	"\taddresses\x18\x06 \x03(\tR\taddresses\x12-\n" +
+	"\x12server_certificate\x18\a \x01(\fR\x11serverCertificate\"E\n" +
+	"\x04Move\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\x04R\x02id\x12-\n" +
+	"\x04step\x18\x02 \x01(\x0e2\x19.keelson.wire.v1.MoveStepR\x04step\"A\n" +
+	"\fRouterReport\x121\n" +
+	"\bfinished\x18\x01 \x01(\v2\x15.keelson.wire.v1.MoveR\bfinished\"*\n" +
+	"\x16InspectSessionsRequest\x12\x10\n" +
+	"\x03ids\x18\x01 \x03(\rR\x03ids\"\xbb\x01\n" +
+	"\x14InspectSessionsReply\x12I\n" +
+	"\x06states\x18\x01 \x03(\v21.keelson.wire.v1.InspectSessionsReply.StatesEntryR\x06states\x1aX\n" +
+	"\vStatesEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\rR\x03key\x123\n" +
+	"\x05value\x18\x02 \x01(\v2\x1d.keelson.wire.v1.SessionStateR\x05value:\x028\x01\"\xe6\x01\n" +
+	"\fSessionState\x12\x1c\n" +
+	"\tisolation\x18\x01 \x01(\tR\tisolation\x12\x14\n" +
+	"\x05locks\x18\x02 \x01(\bR\x05locks\x12)\n" +
+	"\x10temporary_tables\x18\x03 \x01(\bR\x0ftemporaryTables\x12)\n" +
+	"\x10named_statements\x18\x04 \x01(\bR\x0fnamedStatements\x12%\n" +
+	"\x0eresource_group\x18\x05 \x01(\bR\rresourceGroup\x12%\n" +
+	"\x0euser_variables\x18\x06 \x03(\tR\ruserVariables\"\x16\n" +
+	"\x14ListVariablesRequest\"\x98\x01\n" +
+	"\x12ListVariablesReply\x12G\n" +
+	"\x06global\x18\x01 \x03(\v2/.keelson.wire.v1.ListVariablesReply.GlobalEntryR\x06global\x1a9\n" +
+	"\vGlobalEntry\x12\x10\n" +
+	"\x03key\x18\x01 \x01(\tR\x03key\x12\x14\n" +
+	"\x05value\x18\x02 \x01(\tR\x05value:\x028\x01*Y\n" +
+	"\aVerdict\x12\x17\n" +
+	"\x13VERDICT_UNSPECIFIED\x10\x00\x12\x11\n" +
+	"\rVERDICT_SERVE\x10\x01\x12\x10\n" +
+	"\fVERDICT_KEEP\x10\x02\x12\x10\n" +
+	"\fVERDICT_DOWN\x10\x03*P\n" +
+	"\bMoveStep\x12\x19\n" +
+	"\x15MOVE_STEP_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11MOVE_STEP_PREPARE\x10\x01\x12\x12\n" +
+	"\x0eMOVE_STEP_HOLD\x10\x022\xde\x02\n" +
 	"\aRouting\x12L\n" +
-	"\bSetReads\x12 .keelson.wire.v1.SetReadsRequest\x1a\x1e.keelson.wire.v1.SetReadsReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
+	"\bSetReads\x12 .keelson.wire.v1.SetReadsRequest\x1a\x1e.keelson.wire.v1.SetReadsReply\x12E\n" +
+	"\x05Guide\x12\x1d.keelson.wire.v1.RouterReport\x1a\x19.keelson.wire.v1.Guidance(\x010\x01\x12a\n" +
+	"\x0fInspectSessions\x12'.keelson.wire.v1.InspectSessionsRequest\x1a%.keelson.wire.v1.InspectSessionsReply\x12[\n" +
+	"\rListVariables\x12%.keelson.wire.v1.ListVariablesRequest\x1a#.keelson.wire.v1.ListVariablesReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
 
 var (
 	file_routing_proto_rawDescOnce sync.Once
@@ -128,19 +766,48 @@ func file_routing_proto_rawDescGZIP() []byte {
 	return file_routing_proto_rawDescData
 }
 
-var file_routing_proto_msgTypes = make([]protoimpl.MessageInfo, 2)
+var file_routing_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
+var file_routing_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
 var file_routing_proto_goTypes = []any{
-	(*SetReadsRequest)(nil), // 0: keelson.wire.v1.SetReadsRequest
-	(*SetReadsReply)(nil),   // 1: keelson.wire.v1.SetReadsReply
+	(Verdict)(0),                   // 0: keelson.wire.v1.Verdict
+	(MoveStep)(0),                  // 1: keelson.wire.v1.MoveStep
+	(*SetReadsRequest)(nil),        // 2: keelson.wire.v1.SetReadsRequest
+	(*SetReadsReply)(nil),          // 3: keelson.wire.v1.SetReadsReply
+	(*Guidance)(nil),               // 4: keelson.wire.v1.Guidance
+	(*Route)(nil),                  // 5: keelson.wire.v1.Route
+	(*Move)(nil),                   // 6: keelson.wire.v1.Move
+	(*RouterReport)(nil),           // 7: keelson.wire.v1.RouterReport
+	(*InspectSessionsRequest)(nil), // 8: keelson.wire.v1.InspectSessionsRequest
+	(*InspectSessionsReply)(nil),   // 9: keelson.wire.v1.InspectSessionsReply
+	(*SessionState)(nil),           // 10: keelson.wire.v1.SessionState
+	(*ListVariablesRequest)(nil),   // 11: keelson.wire.v1.ListVariablesRequest
+	(*ListVariablesReply)(nil),     // 12: keelson.wire.v1.ListVariablesReply
+	nil,                            // 13: keelson.wire.v1.InspectSessionsReply.StatesEntry
+	nil,                            // 14: keelson.wire.v1.ListVariablesReply.GlobalEntry
 }
 var file_routing_proto_depIdxs = []int32{
-	0, // 0: keelson.wire.v1.Routing.SetReads:input_type -> keelson.wire.v1.SetReadsRequest
-	1, // 1: keelson.wire.v1.Routing.SetReads:output_type -> keelson.wire.v1.SetReadsReply
-	1, // [1:2] is the sub-list for method output_type
-	0, // [0:1] is the sub-list for method input_type
-	0, // [0:0] is the sub-list for extension type_name
-	0, // [0:0] is the sub-list for extension extendee
-	0, // [0:0] is the sub-list for field type_name
+	5,  // 0: keelson.wire.v1.Guidance.route:type_name -> keelson.wire.v1.Route
+	0,  // 1: keelson.wire.v1.Route.writes:type_name -> keelson.wire.v1.Verdict
+	0,  // 2: keelson.wire.v1.Route.reads:type_name -> keelson.wire.v1.Verdict
+	6,  // 3: keelson.wire.v1.Route.move:type_name -> keelson.wire.v1.Move
+	1,  // 4: keelson.wire.v1.Move.step:type_name -> keelson.wire.v1.MoveStep
+	6,  // 5: keelson.wire.v1.RouterReport.finished:type_name -> keelson.wire.v1.Move
+	13, // 6: keelson.wire.v1.InspectSessionsReply.states:type_name -> keelson.wire.v1.InspectSessionsReply.StatesEntry
+	14, // 7: keelson.wire.v1.ListVariablesReply.global:type_name -> keelson.wire.v1.ListVariablesReply.GlobalEntry
+	10, // 8: keelson.wire.v1.InspectSessionsReply.StatesEntry.value:type_name -> keelson.wire.v1.SessionState
+	2,  // 9: keelson.wire.v1.Routing.SetReads:input_type -> keelson.wire.v1.SetReadsRequest
+	7,  // 10: keelson.wire.v1.Routing.Guide:input_type -> keelson.wire.v1.RouterReport
+	8,  // 11: keelson.wire.v1.Routing.InspectSessions:input_type -> keelson.wire.v1.InspectSessionsRequest
+	11, // 12: keelson.wire.v1.Routing.ListVariables:input_type -> keelson.wire.v1.ListVariablesRequest
+	3,  // 13: keelson.wire.v1.Routing.SetReads:output_type -> keelson.wire.v1.SetReadsReply
+	4,  // 14: keelson.wire.v1.Routing.Guide:output_type -> keelson.wire.v1.Guidance
+	9,  // 15: keelson.wire.v1.Routing.InspectSessions:output_type -> keelson.wire.v1.InspectSessionsReply
+	12, // 16: keelson.wire.v1.Routing.ListVariables:output_type -> keelson.wire.v1.ListVariablesReply
+	13, // [13:17] is the sub-list for method output_type
+	9,  // [9:13] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_routing_proto_init() }
@@ -153,13 +820,14 @@ func file_routing_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_routing_proto_rawDesc), len(file_routing_proto_rawDesc)),
-			NumEnums:      0,
-			NumMessages:   2,
+			NumEnums:      2,
+			NumMessages:   13,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_routing_proto_goTypes,
 		DependencyIndexes: file_routing_proto_depIdxs,
+		EnumInfos:         file_routing_proto_enumTypes,
 		MessageInfos:      file_routing_proto_msgTypes,
 	}.Build()
 	File_routing_proto = out.File

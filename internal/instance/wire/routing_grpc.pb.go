@@ -23,7 +23,10 @@ import (
 const _ = grpc.SupportPackageIsVersion9
 
 const (
-	Routing_SetReads_FullMethodName = "/keelson.wire.v1.Routing/SetReads"
+	Routing_SetReads_FullMethodName        = "/keelson.wire.v1.Routing/SetReads"
+	Routing_Guide_FullMethodName           = "/keelson.wire.v1.Routing/Guide"
+	Routing_InspectSessions_FullMethodName = "/keelson.wire.v1.Routing/InspectSessions"
+	Routing_ListVariables_FullMethodName   = "/keelson.wire.v1.Routing/ListVariables"
 )
 
 // RoutingClient is the client API for Routing service.
@@ -35,6 +38,12 @@ type RoutingClient interface {
 	// SetReads tells the instance whether the -ro Service selects its pod, for its answers to the router. It is
 	// idempotent, and the value lasts as long as the pod. Caller: operator.
 	SetReads(ctx context.Context, in *SetReadsRequest, opts ...grpc.CallOption) (*SetReadsReply, error)
+	// Guide tells a router pod what to do with the instance. The router answers each message, and reports each step of a
+	// move at once. Caller: router.
+	Guide(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RouterReport, Guidance], error)
+	// InspectSessions and ListVariables return what a session cannot read about itself. Caller: router.
+	InspectSessions(ctx context.Context, in *InspectSessionsRequest, opts ...grpc.CallOption) (*InspectSessionsReply, error)
+	ListVariables(ctx context.Context, in *ListVariablesRequest, opts ...grpc.CallOption) (*ListVariablesReply, error)
 }
 
 type routingClient struct {
@@ -55,6 +64,39 @@ func (c *routingClient) SetReads(ctx context.Context, in *SetReadsRequest, opts 
 	return out, nil
 }
 
+func (c *routingClient) Guide(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RouterReport, Guidance], error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	stream, err := c.cc.NewStream(ctx, &Routing_ServiceDesc.Streams[0], Routing_Guide_FullMethodName, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	x := &grpc.GenericClientStream[RouterReport, Guidance]{ClientStream: stream}
+	return x, nil
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Routing_GuideClient = grpc.BidiStreamingClient[RouterReport, Guidance]
+
+func (c *routingClient) InspectSessions(ctx context.Context, in *InspectSessionsRequest, opts ...grpc.CallOption) (*InspectSessionsReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(InspectSessionsReply)
+	err := c.cc.Invoke(ctx, Routing_InspectSessions_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+func (c *routingClient) ListVariables(ctx context.Context, in *ListVariablesRequest, opts ...grpc.CallOption) (*ListVariablesReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(ListVariablesReply)
+	err := c.cc.Invoke(ctx, Routing_ListVariables_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // RoutingServer is the server API for Routing service.
 // All implementations must embed UnimplementedRoutingServer
 // for forward compatibility.
@@ -64,6 +106,12 @@ type RoutingServer interface {
 	// SetReads tells the instance whether the -ro Service selects its pod, for its answers to the router. It is
 	// idempotent, and the value lasts as long as the pod. Caller: operator.
 	SetReads(context.Context, *SetReadsRequest) (*SetReadsReply, error)
+	// Guide tells a router pod what to do with the instance. The router answers each message, and reports each step of a
+	// move at once. Caller: router.
+	Guide(grpc.BidiStreamingServer[RouterReport, Guidance]) error
+	// InspectSessions and ListVariables return what a session cannot read about itself. Caller: router.
+	InspectSessions(context.Context, *InspectSessionsRequest) (*InspectSessionsReply, error)
+	ListVariables(context.Context, *ListVariablesRequest) (*ListVariablesReply, error)
 	mustEmbedUnimplementedRoutingServer()
 }
 
@@ -76,6 +124,15 @@ type UnimplementedRoutingServer struct{}
 
 func (UnimplementedRoutingServer) SetReads(context.Context, *SetReadsRequest) (*SetReadsReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method SetReads not implemented")
+}
+func (UnimplementedRoutingServer) Guide(grpc.BidiStreamingServer[RouterReport, Guidance]) error {
+	return status.Error(codes.Unimplemented, "method Guide not implemented")
+}
+func (UnimplementedRoutingServer) InspectSessions(context.Context, *InspectSessionsRequest) (*InspectSessionsReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method InspectSessions not implemented")
+}
+func (UnimplementedRoutingServer) ListVariables(context.Context, *ListVariablesRequest) (*ListVariablesReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method ListVariables not implemented")
 }
 func (UnimplementedRoutingServer) mustEmbedUnimplementedRoutingServer() {}
 func (UnimplementedRoutingServer) testEmbeddedByValue()                 {}
@@ -116,6 +173,49 @@ func _Routing_SetReads_Handler(srv interface{}, ctx context.Context, dec func(in
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Routing_Guide_Handler(srv interface{}, stream grpc.ServerStream) error {
+	return srv.(RoutingServer).Guide(&grpc.GenericServerStream[RouterReport, Guidance]{ServerStream: stream})
+}
+
+// This type alias is provided for backwards compatibility with existing code that references the prior non-generic stream type by name.
+type Routing_GuideServer = grpc.BidiStreamingServer[RouterReport, Guidance]
+
+func _Routing_InspectSessions_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(InspectSessionsRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RoutingServer).InspectSessions(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Routing_InspectSessions_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RoutingServer).InspectSessions(ctx, req.(*InspectSessionsRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
+func _Routing_ListVariables_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(ListVariablesRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RoutingServer).ListVariables(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Routing_ListVariables_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RoutingServer).ListVariables(ctx, req.(*ListVariablesRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Routing_ServiceDesc is the grpc.ServiceDesc for Routing service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -127,7 +227,22 @@ var Routing_ServiceDesc = grpc.ServiceDesc{
 			MethodName: "SetReads",
 			Handler:    _Routing_SetReads_Handler,
 		},
+		{
+			MethodName: "InspectSessions",
+			Handler:    _Routing_InspectSessions_Handler,
+		},
+		{
+			MethodName: "ListVariables",
+			Handler:    _Routing_ListVariables_Handler,
+		},
 	},
-	Streams:  []grpc.StreamDesc{},
+	Streams: []grpc.StreamDesc{
+		{
+			StreamName:    "Guide",
+			Handler:       _Routing_Guide_Handler,
+			ServerStreams: true,
+			ClientStreams: true,
+		},
+	},
 	Metadata: "routing.proto",
 }

@@ -913,7 +913,9 @@ type RoleOrder struct {
 	// Without drain, mysqld is killed if a commit is waiting.
 	Drain bool `protobuf:"varint,15,opt,name=drain,proto3" json:"drain,omitempty"`
 	// feed is the host:port that a following primary applies transactions from. It opens such a primary in place of open.
-	Feed          string `protobuf:"bytes,16,opt,name=feed,proto3" json:"feed,omitempty"`
+	Feed string `protobuf:"bytes,16,opt,name=feed,proto3" json:"feed,omitempty"`
+	// successor, with drain, is the target of the switchover. The routers move its readers. It is not stored.
+	Successor     string `protobuf:"bytes,17,opt,name=successor,proto3" json:"successor,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1060,6 +1062,13 @@ func (x *RoleOrder) GetFeed() string {
 	return ""
 }
 
+func (x *RoleOrder) GetSuccessor() string {
+	if x != nil {
+		return x.Successor
+	}
+	return ""
+}
+
 // RewindOrder names the transactions to discard. The operator has already recorded them as discarded.
 type RewindOrder struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1187,7 +1196,9 @@ type Snapshot struct {
 	// empty if there are none. Releases before 0.6.0 do not send it.
 	OnlyCopy string `protobuf:"bytes,85,opt,name=only_copy,json=onlyCopy,proto3" json:"only_copy,omitempty"`
 	// verification is empty unless this is the open primary and has an order. Releases before 0.6.0 do not send it.
-	Verification  *VerificationReport `protobuf:"bytes,100,opt,name=verification,proto3" json:"verification,omitempty"`
+	Verification *VerificationReport `protobuf:"bytes,100,opt,name=verification,proto3" json:"verification,omitempty"`
+	// moving_seconds is how long the routers have taken to move their sessions for the stored order, rounded down.
+	MovingSeconds int32 `protobuf:"varint,101,opt,name=moving_seconds,json=movingSeconds,proto3" json:"moving_seconds,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1500,6 +1511,13 @@ func (x *Snapshot) GetVerification() *VerificationReport {
 		return x.Verification
 	}
 	return nil
+}
+
+func (x *Snapshot) GetMovingSeconds() int32 {
+	if x != nil {
+		return x.MovingSeconds
+	}
+	return 0
 }
 
 // VerificationReport is the result of comparing the replicas with the primary. It has no values of rows.
@@ -2415,7 +2433,8 @@ type Server struct {
 	ReceiverIsNew bool `protobuf:"varint,33,opt,name=receiver_is_new,json=receiverIsNew,proto3" json:"receiver_is_new,omitempty"`
 	// loading_buffer_pool is true while InnoDB reloads its buffer pool, for at most a minute after mysqld began to respond.
 	LoadingBufferPool bool  `protobuf:"varint,34,opt,name=loading_buffer_pool,json=loadingBufferPool,proto3" json:"loading_buffer_pool,omitempty"`
-	Feed              *Feed `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"` // absent unless the server has the channel of a following primary
+	DisconnectsSoon   bool  `protobuf:"varint,40,opt,name=disconnects_soon,json=disconnectsSoon,proto3" json:"disconnects_soon,omitempty"` // a former primary is about to disconnect its clients once more
+	Feed              *Feed `protobuf:"bytes,32,opt,name=feed,proto3" json:"feed,omitempty"`                                               // absent unless the server has the channel of a following primary
 	unknownFields     protoimpl.UnknownFields
 	sizeCache         protoimpl.SizeCache
 }
@@ -2656,6 +2675,13 @@ func (x *Server) GetReceiverIsNew() bool {
 func (x *Server) GetLoadingBufferPool() bool {
 	if x != nil {
 		return x.LoadingBufferPool
+	}
+	return false
+}
+
+func (x *Server) GetDisconnectsSoon() bool {
+	if x != nil {
+		return x.DisconnectsSoon
 	}
 	return false
 }
@@ -3291,7 +3317,7 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"donor_port\x18\x04 \x01(\x05R\tdonorPort\x12 \n" +
 	"\vreprovision\x18\x05 \x01(\tR\vreprovision\x12\x1c\n" +
-	"\tdiscarded\x18\x06 \x01(\tR\tdiscarded\"\xb1\x04\n" +
+	"\tdiscarded\x18\x06 \x01(\tR\tdiscarded\"\xcf\x04\n" +
 	"\tRoleOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12)\n" +
 	"\x04role\x18\x02 \x01(\x0e2\x15.keelson.wire.v1.RoleR\x04role\x120\n" +
@@ -3311,10 +3337,11 @@ const file_wire_proto_rawDesc = "" +
 	"\x06acking\x18\r \x01(\bR\x06acking\x12\x1a\n" +
 	"\bpassword\x18\x0e \x01(\tR\bpassword\x12\x14\n" +
 	"\x05drain\x18\x0f \x01(\bR\x05drain\x12\x12\n" +
-	"\x04feed\x18\x10 \x01(\tR\x04feed\"U\n" +
+	"\x04feed\x18\x10 \x01(\tR\x04feed\x12\x1c\n" +
+	"\tsuccessor\x18\x11 \x01(\tR\tsuccessor\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xf5\f\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x9c\r\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -3359,7 +3386,8 @@ const file_wire_proto_rawDesc = "" +
 	"\n" +
 	"long_write\x18P \x01(\v2\x1a.keelson.wire.v1.LongWriteR\tlongWrite\x12\x1b\n" +
 	"\tonly_copy\x18U \x01(\tR\bonlyCopy\x12G\n" +
-	"\fverification\x18d \x01(\v2#.keelson.wire.v1.VerificationReportR\fverificationB\t\n" +
+	"\fverification\x18d \x01(\v2#.keelson.wire.v1.VerificationReportR\fverification\x12%\n" +
+	"\x0emoving_seconds\x18e \x01(\x05R\rmovingSecondsB\t\n" +
 	"\a_errantB\x1c\n" +
 	"\x1a_max_catch_up_milliseconds\"\xe9\x01\n" +
 	"\x12VerificationReport\x12\x14\n" +
@@ -3441,7 +3469,7 @@ const file_wire_proto_rawDesc = "" +
 	"\bexecuted\x18\x01 \x01(\tR\bexecuted\x12\x1a\n" +
 	"\breceived\x18\x02 \x01(\tR\breceived\x12\x14\n" +
 	"\x05owned\x18\x03 \x01(\tR\x05owned\x12\x16\n" +
-	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xa0\t\n" +
+	"\x06purged\x18\x04 \x01(\tR\x06purged\"\xcb\t\n" +
 	"\x06Server\x12\x19\n" +
 	"\bstart_id\x18\x01 \x01(\tR\astartId\x12\x1f\n" +
 	"\vserver_uuid\x18\x02 \x01(\tR\n" +
@@ -3477,6 +3505,7 @@ const file_wire_proto_rawDesc = "" +
 	"\x1areceiver_down_milliseconds\x18\x1d \x01(\x03R\x18receiverDownMilliseconds\x12&\n" +
 	"\x0freceiver_is_new\x18! \x01(\bR\rreceiverIsNew\x12.\n" +
 	"\x13loading_buffer_pool\x18\" \x01(\bR\x11loadingBufferPool\x12)\n" +
+	"\x10disconnects_soon\x18( \x01(\bR\x0fdisconnectsSoon\x12)\n" +
 	"\x04feed\x18  \x01(\v2\x15.keelson.wire.v1.FeedR\x04feed\"\x8e\x01\n" +
 	"\x04Feed\x12:\n" +
 	"\breceiver\x18\x01 \x01(\x0e2\x1e.keelson.wire.v1.ReceiverStateR\breceiver\x12%\n" +

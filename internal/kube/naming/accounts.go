@@ -97,6 +97,7 @@ const (
 	IdentityInstance = "instance"
 	IdentityBackup   = "backup"
 	IdentityMetrics  = "metrics"
+	IdentityRouter   = "router"
 )
 
 // Identity returns the URI SAN of a certificate: keelson://<namespace>/<cluster>/<role>[/<instance>].

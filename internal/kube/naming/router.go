@@ -2,7 +2,9 @@
 
 package naming
 
-// Router returns the name of the router's Deployment, Service, ConfigMap and HorizontalPodAutoscaler.
+import "time"
+
+// Router returns the name of the router's Deployment, Service and HorizontalPodAutoscaler, and of HAProxy's ConfigMap.
 func Router(cluster string) string { return cluster + "-router" }
 
 // RouterPolicy returns the name of the router's PodDisruptionBudget and NetworkPolicy. It has a dot, because a cluster
@@ -19,9 +21,13 @@ const (
 	AppComponentRouter = "router"
 	// OwnerRouter owns the router's objects and its condition.
 	OwnerRouter = "mysql-operator/router"
-	// ContainerRouter is the container of a router pod.
-	ContainerRouter = "haproxy"
+	// ContainerRouter is the container of a router pod, and ContainerHAProxy that of release 0.5.0.
+	ContainerRouter  = "router"
+	ContainerHAProxy = "haproxy"
 )
+
+// RouterStopTimeout is how long a stopping router pod waits for transactions.
+const RouterStopTimeout = time.Minute
 
 // Ports of a router pod.
 const (
@@ -29,13 +35,13 @@ const (
 	PortRouterReads  = 3307
 )
 
-// Paths on an instance's PortProbes that the router checks.
+// Paths on an instance's PortProbes that HAProxy checks.
 const (
 	RoleEndpointPrimary = "/role/primary"
 	RoleEndpointReplica = "/role/replica"
 )
 
-// RoleAnswer returns the body with which an instance accepts the router's connections. It names the cluster, because a
+// RoleAnswer returns the body with which an instance accepts HAProxy's connections. It names the cluster, because a
 // cached DNS answer may point to an address that now belongs to another pod.
 func RoleAnswer(namespace, cluster string) string {
 	return "serving[" + namespace + "/" + cluster + "]"

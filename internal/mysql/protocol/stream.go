@@ -90,6 +90,14 @@ func (s *Stream) StartTLS(ctx context.Context, side func(net.Conn, *tls.Config) 
 	return secured.HandshakeContext(ctx)
 }
 
+// TLSVersion returns 0 without TLS.
+func (s *Stream) TLSVersion() uint16 {
+	if secured, is := s.transport.(*tls.Conn); is {
+		return secured.ConnectionState().Version
+	}
+	return 0
+}
+
 // Await returns when the next packet begins to arrive. The Stream remains usable after a timeout.
 func (s *Stream) Await() error {
 	_, err := s.in.Peek(1)

@@ -9,25 +9,32 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
 
-// maxFoundRows is the largest FOUND_ROWS() that is restored, by selecting as many rows.
-const maxFoundRows = 10_000
+const (
+	// maxFoundRows is the largest FOUND_ROWS() that is restored, by selecting as many rows.
+	maxFoundRows = 10_000
+	// catchUpTimeout is the default of the lag with which a replica serves reads.
+	catchUpTimeout = 10 * time.Second
+)
 
 // attach gives a parked session a server with its state.
 func (s *session) attach(ctx context.Context) error {
 	if s.server != nil {
 		return nil
 	}
-	err := s.connect(ctx, func(b *server) error {
+	err := s.connect(ctx, s.relay.config.HoldTimeout, func(b *server) error {
 		limit(b.Stream, moveTimeout)
 		if err := s.logInAgain(ctx, b); err != nil {
 			return err
 		}
 		err := s.restore(ctx, b)
-		if isLasting(err) || errors.Is(err, protocol.ErrMalformed) {
+		if _, is := errors.AsType[Cause](err); is {
+			return err
+		} else if isLasting(err) || errors.Is(err, protocol.ErrMalformed) {
 			return CauseRestore
 		}
 		return err
@@ -43,10 +50,11 @@ func (s *session) attach(ctx context.Context) error {
 	return nil
 }
 
-// restore sets the roles first, because the other steps may need their privileges.
+// restore sets the roles early, because the other steps may need their privileges.
 func (s *session) restore(ctx context.Context, b *server) error {
 	p := s.parked
 	for _, step := range []func() error{
+		func() error { return p.awaitTransactions(b) },
 		func() error { return p.restoreAccount(b) },
 		func() error { return b.run(p.assignments...) },
 		func() error { return p.restoreSettings(ctx, b) },
@@ -69,6 +77,19 @@ func (b *server) run(statements ...string) error {
 		}
 	}
 	return nil
+}
+
+// awaitTransactions keeps a session from going back in time, on a replica that lags more or after a restore.
+func (p *snapshot) awaitTransactions(b *server) error {
+	if len(p.executed) == 0 {
+		return nil
+	}
+	limit(b.Stream, catchUpTimeout+moveTimeout)
+	a, err := b.selectRow(fmt.Sprintf("CAST(WAIT_FOR_EXECUTED_GTID_SET(_utf8mb4 x'%x', %.0f) AS BINARY)", p.executed, catchUpTimeout.Seconds()), 1)
+	if err == nil && string(a.row[0]) != "0" {
+		return CauseBehind
+	}
+	return err
 }
 
 // restoreAccount checks that the login has found the same account, which depends on the relay's address.

@@ -23,6 +23,9 @@ const (
 	// CauseUnknown means that the state could not be read, and CauseRestore that the new server did not accept it.
 	CauseUnknown Cause = "unknown_state"
 	CauseRestore Cause = "restore"
+	// CauseBehind is a new server that lacks transactions of the old one, and CauseStopping the end of the relay.
+	CauseBehind   Cause = "behind"
+	CauseStopping Cause = "stopping"
 	// CauseLogin is an account that the relay cannot log in to again.
 	CauseLogin           Cause = "login"
 	CauseLock            Cause = "lock"
@@ -37,7 +40,22 @@ const (
 	CausePreviousResults Cause = "previous_statement"
 )
 
+// Causes returns the labels of all causes.
+func Causes() (labels []string) {
+	for _, c := range []Cause{
+		CauseFailure, CauseDeadline, CauseNoTarget, CauseUnknown, CauseRestore, CauseBehind, CauseStopping, CauseLogin, CauseLock,
+		CauseTemporaryTable, CauseStatement, CauseCursor, CauseResourceGroup, CauseUserVariable, CauseConnectionID, CauseRandomSeed,
+		CauseReplication, CausePreviousResults,
+	} {
+		labels = append(labels, string(c))
+	}
+	return labels
+}
+
 func (c Cause) Error() string {
+	if c == CauseStopping {
+		return "the router is stopping"
+	}
 	return "the router could not move this session to another server (" + string(c) + ")"
 }
 

@@ -29,11 +29,14 @@ const (
 // drain is one call of Drain.
 type drain struct {
 	from               Instance
+	grace              time.Duration
 	parking, attaching chan struct{}
 	// ended is closed when Drain returns.
 	ended chan struct{}
-	// isOverdue is true once a session that cannot move is closed.
-	isOverdue atomic.Bool
+	// holding is when the instance ceased to be a target.
+	holding moment
+	// reading counts the sessions whose state is being read.
+	reading atomic.Int32
 
 	mu sync.Mutex
 	// open collects the IDs for the next call of Inspect, and calling is held during one.
@@ -48,36 +51,58 @@ type inspection struct {
 	states map[uint32]*sessions.State
 }
 
-// Drain moves the sessions of an instance that still answers, and returns when it has none. It removes the instance
-// from the targets once the idle sessions are parked, so that their number does not delay the others. The caller sets
-// the next targets, and afterwards either disconnects the sessions that are left at an error, or lets them stay.
-func (r *Relay) Drain(ctx context.Context, from Instance) error {
+// Stages lets the caller coordinate a drain with those of other relays.
+type Stages struct {
+	// Prepared is called once the idle sessions are parked, so that their number does not delay the others. It returns
+	// when the instance is no longer a target, or the context is canceled.
+	Prepared func()
+	// Settled is called once no session is worth waiting for. Those that are left can still move.
+	Settled func()
+}
+
+// Drain moves the sessions of an instance that still answers. It returns when none is left, or when the context is
+// canceled. Parked sessions then continue on a target, which may be the same instance.
+func (r *Relay) Drain(ctx context.Context, from Instance, stages Stages) {
 	d := &drain{
-		from: from, parking: make(chan struct{}, parkers), attaching: make(chan struct{}, attachers), ended: make(chan struct{}),
-		variables: map[Instance]func() (*variables, error){},
+		from: from, grace: r.config.GracePeriod, parking: make(chan struct{}, parkers), attaching: make(chan struct{}, attachers),
+		ended: make(chan struct{}), variables: map[Instance]func() (*variables, error){},
 	}
 	defer close(d.ended)
 	d.parkIdle(ctx, r.sessionsOf(from), longIdle)
 	for len(d.parking) > 0 && backoff.Sleep(ctx, pollInterval) {
 	}
-	r.retarget(func(targets []Instance) []Instance {
-		return slices.DeleteFunc(targets, func(i Instance) bool { return i == from })
-	})
-	defer time.AfterFunc(r.config.GracePeriod, func() { d.isOverdue.Store(true) }).Stop()
-	for {
+	stages.Prepared()
+	d.holding.set()
+	for settle := sync.OnceFunc(stages.Settled); ctx.Err() == nil; backoff.Sleep(ctx, pollInterval) {
 		left := r.sessionsOf(from)
+		if d.ask(ctx, left) {
+			settle()
+		}
 		if len(left) == 0 {
-			return nil
-		}
-		for _, s := range left {
-			if s.drain.Store(d); s.isSpliced.Load() {
-				s.end(CauseReplication)
-			}
-		}
-		if d.parkIdle(ctx, left, shortIdle); !backoff.Sleep(ctx, pollInterval) {
-			return ctx.Err()
+			return
 		}
 	}
+}
+
+// ask asks sessions to leave, and reports whether the drain has settled.
+func (d *drain) ask(ctx context.Context, list []*session) bool {
+	for _, s := range list {
+		if s.drain.Store(d); s.isSpliced.Load() {
+			s.end(CauseReplication)
+		}
+	}
+	isOverdue, idle := !slices.ContainsFunc(list, func(s *session) bool { return !d.isOverdue(s) }), shortIdle
+	if isOverdue {
+		idle = 0
+	}
+	d.parkIdle(ctx, list, idle)
+	return isOverdue && len(d.parking) == 0 && d.reading.Load() == 0
+}
+
+// isOverdue reports whether a session has had its grace period. The time that it has already spent idle or in one
+// statement counts, or a lock that is held for hours would prolong every switchover.
+func (d *drain) isOverdue(s *session) bool {
+	return d.holding.isSet() && max(d.holding.since(), s.active.since()) >= d.grace
 }
 
 // parkIdle begins to park the sessions that have had no command for some time.
@@ -100,11 +125,11 @@ func (d *drain) parkIdle(ctx context.Context, list []*session, idle time.Duratio
 }
 
 func (d *drain) isDue(s *session, idle time.Duration) bool {
-	if s.server == nil || s.server.instance != d.from || s.last.reply.phase == wantsFile || time.Since(s.idleSince) < idle {
+	if s.server == nil || s.server.instance != d.from || s.last.reply.phase == wantsFile || s.active.since() < idle {
 		return false
 	}
 	s.state.apply(&s.last)
-	return !s.state.inTransaction && (s.state.blocked == "" || d.isOverdue.Load())
+	return !s.state.inTransaction && (s.state.blocked == "" || d.isOverdue(s))
 }
 
 // move takes a locked session.
@@ -159,22 +184,31 @@ func (s *session) finish(err error) bool {
 
 // place gives the session the server for its next command. One that asks about the previous statement stays.
 func (s *session) place(ctx context.Context, command byte, head []byte) error {
-	if d := s.drain.Load(); d != nil && d.applies(s) && command != protocol.CommandQuit &&
+	if d := s.drain.Load(); s.server != nil && s.server.isDrainedBy(d) && !s.state.inTransaction &&
 		s.hintsOfNext(command, head)&(readsPrevious|readsFoundRows) == 0 {
 		if err := s.park(ctx, d); err != nil {
 			return err
 		}
 	}
+	if s.server != nil {
+		return nil
+	}
+	defer s.relay.noteWait(time.Now())
 	return s.attach(ctx)
 }
 
-func (d *drain) applies(s *session) bool {
+func (r *Relay) noteWait(since time.Time) { r.config.Waited(time.Since(since)) }
+
+// isDrainedBy takes nil too.
+func (b *server) isDrainedBy(d *drain) bool {
+	if d == nil || d.from != b.instance {
+		return false
+	}
 	select {
 	case <-d.ended:
-		s.drain.CompareAndSwap(d, nil)
 		return false
 	default:
-		return s.server != nil && s.server.instance == d.from && !s.state.inTransaction
+		return true
 	}
 }
 

@@ -249,7 +249,10 @@ func (r *router) beginBriefDrain() (finish func()) {
 	ctx, cancel := context.WithTimeout(r.t.Context(), 5*shortIdle)
 	r.SetTargets(r.next)
 	from, done := r.current, make(chan error, 1)
-	go func() { done <- r.Drain(ctx, from) }()
+	go func() {
+		r.Drain(ctx, from, Stages{Prepared: func() {}, Settled: func() {}})
+		done <- ctx.Err()
+	}()
 	r.awaitAsked(from)
 	return func() {
 		defer cancel()

@@ -8,6 +8,7 @@ import (
 	"database/sql"
 	"fmt"
 	"net"
+	"path/filepath"
 	"strconv"
 	"sync"
 	"sync/atomic"
@@ -65,7 +66,11 @@ func instanceOf(t *testing.T, s *legacy.Server) *instance {
 }
 
 func (i *instance) Dial(ctx context.Context) (net.Conn, *tls.Config, error) {
-	socket, err := new(net.Dialer).DialContext(ctx, "tcp", i.address)
+	network := "tcp"
+	if filepath.IsAbs(i.address) {
+		network = "unix"
+	}
+	socket, err := new(net.Dialer).DialContext(ctx, network, i.address)
 	return socket, &tls.Config{InsecureSkipVerify: true}, err
 }
 
@@ -89,12 +94,24 @@ type router struct {
 
 func startRouter(t *testing.T, s *legacy.Server, edits ...func(*Config)) *router {
 	t.Helper()
+	listener, err := net.Listen("tcp", "127.0.0.1:0")
+	must(t, err)
+	r := serveOn(t, listener, edits...)
+	r.current, r.next = instanceOf(t, s), instanceOf(t, s)
+	r.SetTargets(r.current)
+	return r
+}
+
+// serveOn returns a router without instances.
+func serveOn(t *testing.T, listener net.Listener, edits ...func(*Config)) *router {
+	t.Helper()
 	issued := userca.Root(t, "root", time.Now()).Issue(t, "router")
 	certificate, err := tls.X509KeyPair(issued.CertPEM, issued.KeyPEM)
 	must(t, err)
-	r := &router{t: t, current: instanceOf(t, s), next: instanceOf(t, s), closed: make(chan Cause, 10_000)}
+	r := &router{t: t, closed: make(chan Cause, 10_000)}
 	config := Config{
-		TLS: &tls.Config{Certificates: []tls.Certificate{certificate}}, MaxSessions: 5000, HoldTimeout: waitTimeout, LoginTimeout: waitTimeout,
+		TLS: &tls.Config{Certificates: []tls.Certificate{certificate}}, Places: make(chan struct{}, 5000), HoldTimeout: waitTimeout, LoginTimeout: waitTimeout,
+		AdmitTimeout: func() time.Duration { return waitTimeout }, Waited: func(time.Duration) {},
 		Moved: func() { r.moved.Add(1) }, Closed: func(c Cause) { r.closed <- c },
 	}
 	for _, edit := range edits {
@@ -102,10 +119,7 @@ func startRouter(t *testing.T, s *legacy.Server, edits ...func(*Config)) *router
 	}
 	r.Relay, err = New(config)
 	must(t, err)
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	must(t, err)
 	r.front = &instance{address: listener.Addr().String()}
-	r.SetTargets(r.current)
 	var serving sync.WaitGroup
 	serving.Go(func() {
 		for socket, err := listener.Accept(); err == nil; socket, err = listener.Accept() {
@@ -119,13 +133,17 @@ func startRouter(t *testing.T, s *legacy.Server, edits ...func(*Config)) *router
 	return r
 }
 
+func (r *router) drain(ctx context.Context) {
+	r.Drain(ctx, r.current, Stages{Prepared: func() { r.SetTargets() }, Settled: func() {}})
+}
+
 // switchOver moves all sessions, and returns when the next instance is the target.
 func (r *router) switchOver() {
 	r.t.Helper()
 	ctx, cancel := context.WithTimeout(r.t.Context(), waitTimeout)
 	defer cancel()
-	if err := r.Drain(ctx, r.current); err != nil {
-		r.t.Errorf("drain: %v", err)
+	if r.drain(ctx); ctx.Err() != nil {
+		r.t.Errorf("drain: %v", ctx.Err())
 	}
 	r.current, r.next = r.next, r.current
 	r.SetTargets(r.current)
@@ -205,7 +223,7 @@ func (i *instance) logIn(t *testing.T, c protocol.Capabilities) client {
 	must(t, err)
 	limit(b.Stream, waitTimeout)
 	hello := protocol.Hello{Capabilities: c, Collation: 255, User: "app", Database: "a"}
-	must(t, b.begin(t.Context(), hello))
+	must(t, b.begin(t.Context(), hello, 0))
 	auth := protocol.Authentication{Password: password, Nonce: b.greeting.Nonce, Encrypted: c.Has(protocol.WithTLS)}
 	_, err = auth.LogIn(hello, b.Send, b.receive)
 	must(t, err)

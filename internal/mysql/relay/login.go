@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
@@ -30,9 +31,10 @@ type account struct {
 
 // logIn lets the server decide, and passes its answer on.
 func (s *session) logIn(ctx context.Context) error {
-	err := s.connect(ctx, func(*server) error { return nil })
-	if errors.Is(err, CauseNoTarget) {
-		err = refusal(errorShutdown, "No server has accepted the connection within %s; see the status of the cluster", s.relay.config.HoldTimeout)
+	began, timeout := time.Now(), s.relay.config.AdmitTimeout()
+	err := s.connect(ctx, timeout, func(*server) error { return nil })
+	if s.relay.noteWait(began); errors.Is(err, CauseNoTarget) {
+		err = refusal(errorShutdown, "No server has accepted the connection within %s; see the status of the cluster", timeout)
 	}
 	if err != nil {
 		return s.refuse(err)
@@ -40,7 +42,7 @@ func (s *session) logIn(ctx context.Context) error {
 	return s.whileLoggingIn(func() error {
 		hello, err := s.greet(ctx)
 		if err == nil {
-			err = s.server.begin(ctx, hello)
+			err = s.server.begin(ctx, hello, s.client.TLSVersion())
 		}
 		if err != nil {
 			return err
@@ -247,7 +249,7 @@ func (s *session) logInAgain(ctx context.Context, b *server) error {
 	if hello.Capabilities &^= protocol.WithDatabase; hello.Capabilities&^b.greeting.Capabilities != 0 {
 		return CauseRestore
 	}
-	if err := b.begin(ctx, hello); err != nil {
+	if err := b.begin(ctx, hello, s.client.TLSVersion()); err != nil {
 		return err
 	}
 	auth := protocol.Authentication{Password: string(s.account.password), Nonce: b.greeting.Nonce, Encrypted: s.isEncrypted(), OldPlugins: true}

@@ -3,6 +3,7 @@
 package relay
 
 import (
+	"bytes"
 	"context"
 	"slices"
 	"strconv"
@@ -17,6 +18,8 @@ type snapshot struct {
 	settings settings
 	// user and roles are in UTF-8. database is in the client's character set, and empty for none.
 	user, roles, database string
+	// executed is the GTID set of the server, which has all that the session can have seen.
+	executed []byte
 	// resultsCollation is the hidden part of character_set_results, which the definitions of columns show. It may be 0.
 	resultsCollation uint16
 	// assignments are statements for user variables and a fixed timestamp.
@@ -30,13 +33,15 @@ type snapshot struct {
 // park leaves the server, unless the session is in a transaction or has yet to release something. It returns an error
 // if the session must end.
 func (s *session) park(ctx context.Context, d *drain) error {
+	d.reading.Add(1)
+	defer d.reading.Add(-1)
 	userVariables, cause := s.check(ctx, d)
 	known, err := d.variablesOf(ctx, d.from)
 	if cause == "" && err != nil {
 		cause = CauseUnknown
 	}
 	switch s.state.blocked = cause; {
-	case s.state.inTransaction || cause != "" && !d.isOverdue.Load():
+	case s.state.inTransaction || cause != "" && !d.isOverdue(s):
 		return nil
 	case cause != "":
 		return cause
@@ -103,13 +108,13 @@ func (p *snapshot) readPrevious(b *server) (err error) {
 // readRest changes settings of the session, which is about to end. A timestamp is fixed if two statements have the
 // same.
 func (p *snapshot) readRest(b *server, userVariables []string) error {
-	const own = 4
+	const own = 5
 	before, err := p.stopConversions(b)
 	if err != nil {
 		return err
 	}
 	charset := strings.Trim(p.settings.value("character_set_client"), `"`)
-	list := []string{"CAST(@@timestamp AS BINARY), CURRENT_USER(), CURRENT_ROLE(), CONVERT(DATABASE() USING `" + charset + "`)"}
+	list := []string{"CAST(@@timestamp AS BINARY), CURRENT_USER(), CURRENT_ROLE(), CONVERT(DATABASE() USING `" + charset + "`), @@GLOBAL.gtid_executed"}
 	for _, name := range userVariables {
 		list = append(list, selectUserVariable(name))
 	}
@@ -117,7 +122,7 @@ func (p *snapshot) readRest(b *server, userVariables []string) error {
 	if err != nil {
 		return err
 	}
-	p.user, p.roles, p.database = string(a.row[1]), string(a.row[2]), string(a.row[3])
+	p.user, p.roles, p.database, p.executed = string(a.row[1]), string(a.row[2]), string(a.row[3]), bytes.Clone(a.row[4])
 	if before == string(a.row[0]) {
 		p.assignments = append(p.assignments, "SET timestamp = "+string(a.row[0]))
 	}

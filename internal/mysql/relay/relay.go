@@ -15,6 +15,7 @@ import (
 	"net"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
@@ -33,15 +34,20 @@ type Instance interface {
 // Config has the settings of a Relay. All are required.
 type Config struct {
 	// TLS is for the clients' side.
-	TLS         *tls.Config
-	MaxSessions int
-	// HoldTimeout is how long a session waits for a target. LoginTimeout begins when it has one.
+	TLS *tls.Config
+	// Places holds a value for each session, so its capacity is their limit. Relays may share it.
+	Places chan struct{}
+	// HoldTimeout is how long a parked session waits for a target, and AdmitTimeout a new one. LoginTimeout begins when it
+	// has one.
 	HoldTimeout, LoginTimeout time.Duration
-	// GracePeriod is how long a drain waits for a session to release what cannot move.
+	AdmitTimeout              func() time.Duration
+	// GracePeriod is how long a drain waits for a session to end its transaction, or to release what cannot move.
 	GracePeriod time.Duration
-	// Moved and Closed are called concurrently, for each session that a change of server has affected.
+	// Moved and Closed are called concurrently, for each session that a change of server has affected. Waited gets the
+	// time that a client has waited for a target.
 	Moved  func()
 	Closed func(Cause)
+	Waited func(time.Duration)
 }
 
 // Relay serves the clients of one port.
@@ -50,14 +56,17 @@ type Relay struct {
 	// key protects the passwords of clients without TLS.
 	key    *rsa.PrivateKey
 	keyPEM []byte
+	// isStopping is true once no transaction may begin.
+	isStopping atomic.Bool
 
 	mu       sync.Mutex
 	sessions map[uint32]*session
 	targets  []Instance
 	// retargeted is closed and replaced when the targets change.
 	retargeted chan struct{}
-	// load counts the sessions of each instance.
+	// load counts the sessions of each instance. Those with the same take turns.
 	load map[Instance]int
+	turn int
 }
 
 // New returns a Relay without targets.
@@ -81,14 +90,26 @@ func New(config Config) (*Relay, error) {
 
 // SetTargets names the instances that get new and parked sessions. It does not affect other sessions.
 func (r *Relay) SetTargets(targets ...Instance) {
-	r.retarget(func([]Instance) []Instance { return slices.Clone(targets) })
-}
-
-func (r *Relay) retarget(change func([]Instance) []Instance) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	close(r.retargeted)
-	r.targets, r.retargeted = change(r.targets), make(chan struct{})
+	if !slices.Equal(r.targets, targets) {
+		close(r.retargeted)
+		r.targets, r.retargeted = slices.Clone(targets), make(chan struct{})
+	}
+}
+
+// Targets returns their number.
+func (r *Relay) Targets() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.targets)
+}
+
+// Sessions returns their number, including those that are parked or logging in.
+func (r *Relay) Sessions() int {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return len(r.sessions)
 }
 
 // Serve relays a session until it ends or the context is canceled, and closes the socket. The error is nil if either
@@ -102,7 +123,7 @@ func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
 		spawn: func(work func(context.Context)) { go work(ctx) },
 	}
 	if !r.admit(s) {
-		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this router accepts %d", r.config.MaxSessions))
+		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this router accepts %d", cap(r.config.Places)))
 	}
 	defer r.remove(s)
 	err := s.serve(ctx)
@@ -117,11 +138,13 @@ func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
 
 // admit gives the session an ID that no server uses.
 func (r *Relay) admit(s *session) bool {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if len(r.sessions) >= r.config.MaxSessions {
+	select {
+	case r.config.Places <- struct{}{}:
+	default:
 		return false
 	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
 	for s.id == 0 || r.sessions[s.id] != nil {
 		s.id = newID()
 	}
@@ -134,6 +157,7 @@ func (r *Relay) remove(s *session) {
 	defer r.mu.Unlock()
 	r.assign(s, nil)
 	delete(r.sessions, s.id)
+	<-r.config.Places
 }
 
 // assign needs the mutex. The instance may be nil.
@@ -161,8 +185,10 @@ func (r *Relay) claim(ctx context.Context, s *session) (Instance, error) { //nol
 		var chosen Instance
 		r.mu.Lock()
 		if r.assign(s, nil); len(r.targets) > 0 {
-			chosen = slices.MinFunc(r.targets, func(a, b Instance) int { return cmp.Compare(r.load[a], r.load[b]) })
+			r.turn = (r.turn + 1) % len(r.targets)
+			chosen = slices.MinFunc(slices.Concat(r.targets[r.turn:], r.targets[:r.turn]), func(a, b Instance) int { return cmp.Compare(r.load[a], r.load[b]) })
 			r.assign(s, chosen)
+			s.active.set()
 		}
 		retargeted := r.retargeted
 		r.mu.Unlock()
@@ -180,6 +206,9 @@ func (r *Relay) claim(ctx context.Context, s *session) (Instance, error) { //nol
 func (r *Relay) sessionsOf(i Instance) (list []*session) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	if r.load[i] == 0 {
+		return nil
+	}
 	for _, s := range r.sessions {
 		if s.instance == i {
 			list = append(list, s)
@@ -188,9 +217,9 @@ func (r *Relay) sessionsOf(i Instance) (list []*session) {
 	return list
 }
 
-// Disconnect closes the sessions of an instance, for CauseFailure or CauseDeadline.
-func (r *Relay) Disconnect(i Instance, cause Cause) {
+// Disconnect closes the sessions of an instance that has failed or lost its role.
+func (r *Relay) Disconnect(i Instance) {
 	for _, s := range r.sessionsOf(i) {
-		s.end(cause)
+		s.end(CauseFailure)
 	}
 }

@@ -36,6 +36,8 @@ func TestRelay(t *testing.T) {
 		"a cancel hits only its own session":               cancel,
 		"what cannot move is closed with its cause":        causes,
 		"a lock is waited for":                             gracePeriod,
+		"a transaction that outlasts a drain is counted":   outlastsDrain,
+		"a stop closes sessions between transactions":      stopsBetweenTransactions,
 		"an aborted drain returns the sessions":            abortedDrain,
 		"a failure during a move closes the session":       failureDuringMove,
 		"a session keeps the settings of its first server": keepsSettings,
@@ -76,7 +78,10 @@ func expectError(t *testing.T, err error, number uint16) {
 
 func loginLimits(t *testing.T, s *legacy.Server) {
 	t.Helper()
-	r := startRouter(t, s, func(c *Config) { c.MaxSessions, c.LoginTimeout, c.HoldTimeout = 1, time.Second, 500*time.Millisecond })
+	r := startRouter(t, s, func(c *Config) {
+		c.Places, c.LoginTimeout, c.HoldTimeout = make(chan struct{}, 1), time.Second, 500*time.Millisecond
+		c.AdmitTimeout = func() time.Duration { return 500 * time.Millisecond }
+	})
 	for want, packet := range map[uint16][]byte{errorTimeout: nil, errorTooLarge: {1, 0, 0xf0, 1}, errorBadHandshake: {1, 0, 0, 1, 'x'}} {
 		b, err := dial(t.Context(), r.front)
 		must(t, err)
@@ -296,19 +301,44 @@ func abortedDrain(t *testing.T, s *legacy.Server) {
 	idle.exec("SET @x = 1")
 	busy.exec("BEGIN")
 	ctx, abort := context.WithCancel(t.Context())
-	drained := make(chan error)
-	go func() { drained <- r.Drain(ctx, r.current) }()
+	var draining sync.WaitGroup
+	draining.Go(func() { r.drain(ctx) })
 	eventually(t, "the idle session is parked", func() bool { return r.load() == 1 })
-	if abort(); <-drained == nil {
-		t.Error("the drain has ended beside a transaction")
-	}
+	abort()
+	draining.Wait()
 	r.SetTargets(r.current)
 	busy.exec("COMMIT", "DO 1")
 	if idle.expect("SELECT @x", "[1]"); r.moved.Load() != 1 {
 		t.Errorf("%d sessions have moved, want the idle one", r.moved.Load())
 	}
-	r.Disconnect(r.current, CauseDeadline)
+	r.Disconnect(r.current)
+	r.expectClosed(CauseFailure)
+}
+
+// outlastsDrain: the drain settles beside a transaction, which its server then ends.
+func outlastsDrain(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	r := startRouter(t, s)
+	c := r.front.logIn(t, basic)
+	c.exec("BEGIN")
+	r.Drain(t.Context(), r.current, Stages{Prepared: func() { r.SetTargets() }, Settled: func() {
+		s.Exec(t, fmt.Sprint("KILL ", r.serverIDOn(r.current, c.greeting.ID)))
+	}})
 	r.expectClosed(CauseDeadline)
+}
+
+func stopsBetweenTransactions(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	r := startRouter(t, s)
+	idle, busy := r.front.logIn(t, basic), r.front.logIn(t, basic)
+	busy.exec("BEGIN")
+	var stopping sync.WaitGroup
+	stopping.Go(func() { r.Stop(t.Context(), 0) })
+	r.expectClosed(CauseStopping)
+	busy.exec("DO 1", "COMMIT")
+	if stopping.Wait(); idle.run("DO 1") == nil || busy.run("DO 1") == nil {
+		t.Error("a session has survived")
+	}
 }
 
 func failureDuringMove(t *testing.T, s *legacy.Server) {

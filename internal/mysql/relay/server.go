@@ -3,6 +3,7 @@
 package relay
 
 import (
+	"cmp"
 	"context"
 	"crypto/tls"
 	"errors"
@@ -68,13 +69,13 @@ func limit(s *protocol.Stream, timeout time.Duration) {
 }
 
 // connect tries the targets until use succeeds, or fails for good.
-func (s *session) connect(ctx context.Context, use func(*server) error) error {
-	holding, cancel := context.WithTimeout(ctx, s.relay.config.HoldTimeout)
+func (s *session) connect(ctx context.Context, timeout time.Duration, use func(*server) error) error {
+	holding, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	for {
 		instance, err := s.relay.claim(holding, s)
 		if err != nil {
-			return CauseNoTarget
+			return cmp.Or[error](ctx.Err(), CauseNoTarget)
 		}
 		b, err := dial(ctx, instance)
 		if err == nil {
@@ -88,7 +89,7 @@ func (s *session) connect(ctx context.Context, use func(*server) error) error {
 		if s.relay.release(s); isLasting(err) {
 			return err
 		} else if !backoff.Sleep(holding, redialInterval) {
-			return CauseNoTarget
+			return cmp.Or[error](ctx.Err(), CauseNoTarget)
 		}
 	}
 }
@@ -116,15 +117,17 @@ func (b *server) receive() ([]byte, error) {
 	}
 }
 
-// begin uses TLS only if the client does, so that the server decides whether it is needed.
-func (b *server) begin(ctx context.Context, hello protocol.Hello) error {
+// begin uses TLS only if the client does, and no later version, so that the server decides what is enough.
+func (b *server) begin(ctx context.Context, hello protocol.Hello, version uint16) error {
 	if b.capabilities = hello.Capabilities; !b.capabilities.Has(protocol.WithTLS) {
 		return nil
 	}
 	if err := b.Send(hello.Header()); err != nil {
 		return err
 	}
-	return b.StartTLS(ctx, tls.Client, b.tls)
+	config := b.tls.Clone()
+	config.MaxVersion, config.DynamicRecordSizingDisabled = version, true
+	return b.StartTLS(ctx, tls.Client, config)
 }
 
 // answer is the reply to the relay's own command.

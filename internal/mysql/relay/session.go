@@ -30,6 +30,8 @@ type session struct {
 	drain atomic.Pointer[drain]
 	// isSpliced is true once the relay cannot follow the session any more.
 	isSpliced atomic.Bool
+	// active is when a command last began or ended.
+	active moment
 
 	// These two need the mutex of the relay. They are zero without a server.
 	instance Instance
@@ -45,7 +47,6 @@ type session struct {
 	account            account
 	state              state
 	last               exchange
-	idleSince          time.Time
 	// server is nil while the session is parked.
 	server   *server
 	parked   *snapshot
@@ -56,7 +57,7 @@ func (s *session) serve(ctx context.Context) error {
 	if err := s.logIn(ctx); err != nil {
 		return err
 	}
-	s.idleSince = time.Now()
+	s.active.set()
 	s.resume()
 	s.turn <- struct{}{}
 	for {
@@ -100,12 +101,14 @@ func (s *session) dispatch(ctx context.Context, size int) error {
 	}
 	f := protocol.NewFields(head)
 	command := f.Byte()
-	if command == protocol.CommandQuit && s.server == nil {
-		return io.EOF
+	if command == protocol.CommandQuit {
+		return s.quit()
+	} else if s.relay.isStopping.Load() && !s.state.inTransaction {
+		return CauseStopping
 	} else if err := s.place(ctx, command, head); err != nil {
 		return err
 	}
-	switch command {
+	switch s.active.set(); command {
 	case protocol.CommandChangeUser:
 		if err := s.changeUser(size); err != nil {
 			return err
@@ -117,6 +120,14 @@ func (s *session) dispatch(ctx context.Context, size int) error {
 		return s.splice()
 	}
 	return s.forward(ctx, command, size)
+}
+
+func (s *session) quit() error {
+	if s.pause(); s.server != nil {
+		limit(s.server.Stream, refusalTimeout)
+		_, _ = s.server.call(protocol.CommandQuit, nil) // closing the socket ends the session too
+	}
+	return io.EOF
 }
 
 // forward gives the turn to the goroutine that reads the reply.
@@ -196,14 +207,22 @@ func (s *session) resume() {
 		err := b.Await()
 		for ; err == nil; err = b.Await() {
 			if err := s.passReply(b); err != nil {
-				s.end(err)
+				s.lose(b, err)
 				return
 			}
 		}
 		if !errors.Is(err, os.ErrDeadlineExceeded) {
-			s.end(err)
+			s.lose(b, err)
 		}
 	}()
+}
+
+// lose ends a session that its server has closed, as a server does at the end of a drain.
+func (s *session) lose(b *server, err error) {
+	if b.isDrainedBy(s.drain.Load()) {
+		err = CauseDeadline
+	}
+	s.end(err)
 }
 
 // pause stops that goroutine, so that the caller can use both connections.
@@ -234,7 +253,7 @@ func (s *session) passReply(b *server) error {
 	if err := s.client.Flush(); err != nil {
 		return err
 	}
-	s.idleSince = time.Now()
+	s.active.set()
 	s.turn <- struct{}{}
 	return nil
 }

@@ -24,7 +24,7 @@ func TestProductRunsOnlyProgramsOfOfficialImage(t *testing.T) {
 	}, "|"))
 	computed := regexp.MustCompile(`\.Command\(ctx, [^"]`)
 	found := map[string]string{}
-	for _, name := range files(t, "cmd/*.go", "internal/*.go", ":!*_test.go", ":!internal/testing", ":!internal/cluster/resources/router") {
+	for _, name := range files(t, "cmd/*.go", "internal/*.go", ":!*_test.go", ":!internal/testing") {
 		text := string(read(t, name))
 		if starts.MatchString(text) && !slices.Contains(starters, name) {
 			t.Errorf("%s starts a process: use one of %v, whose callers this test reads", name, starters)

@@ -3,12 +3,11 @@
 package router
 
 import (
-	"cmp"
 	"crypto/sha256"
-	"encoding/hex"
+	"encoding/json"
 	"errors"
+	"fmt"
 	"maps"
-	"path"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
@@ -22,44 +21,37 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
-// DefaultImage is the official image of HAProxy's long-term support branch. make/images.mk has the same name.
-const DefaultImage = "docker.io/library/haproxy:3.2"
-
 const (
-	configKey = "haproxy.cfg"
-	// userID is the UID and GID of haproxy in the official image. Any other works too.
-	userID = 99
+	// userID is the UID and GID of the operator's image. Any other works too.
+	userID = 65532
 	// removalSeconds is how long a terminating pod keeps accepting connections, until every node has removed it from the
 	// Service.
 	removalSeconds = 5
-	// drainSeconds is how long sessions may continue after that.
-	drainSeconds = 60
-	// startupDelaySeconds lets the first checks finish. HAProxy assumes that a server is up until it has checked it.
-	startupDelaySeconds = 3
 	// startupAttempts is large, because a restart does not help a pod that is waiting for the instances.
-	startupAttempts      = 3600
-	probeTimeoutSeconds  = 5
-	livenessAttempts     = 6
-	spreadWeight         = 100
-	portWrites           = "writes"
-	portReads            = "reads"
-	defaultCPURequest    = "100m"
-	defaultMemoryRequest = "64Mi"
-	defaultMemoryLimit   = "256Mi"
+	startupAttempts     = 3600
+	probeTimeoutSeconds = 5
+	livenessAttempts    = 6
+	// A pod avoids the node of another one more than that of the primary, whose drain would close its sessions.
+	spreadWeight, primaryWeight = 100, 50
+	groupReadable               = 0o440
+	portWrites                  = "writes"
+	portReads                   = "reads"
+	defaultCPURequest           = "100m"
+	defaultMemoryRequest        = "64Mi"
+	defaultMemoryLimit          = "1Gi"
 )
 
-// Deployment returns the router's Deployment without a replica count. config is the result of Config; a change to it
-// replaces the pods.
-func Deployment(in resources.Input, config string) (*appsv1ac.DeploymentApplyConfiguration, error) {
+// Deployment returns the router's Deployment without a replica count.
+func Deployment(in resources.Input) (*appsv1ac.DeploymentApplyConfiguration, error) {
 	c := in.Cluster
-	pod, err := podSpec(in)
-	if err != nil {
+	pod, badPod := podSpec(in)
+	hash, badSettings := settingsHash(c)
+	if err := errors.Join(badPod, badSettings); err != nil {
 		return nil, err
 	}
-	hash := sha256.Sum256([]byte(config))
 	template := resources.Inherit(c, corev1ac.PodTemplateSpec()).
 		WithLabels(podLabels(c)).
-		WithAnnotations(map[string]string{naming.AnnotationConfigHash: hex.EncodeToString(hash[:])}).
+		WithAnnotations(map[string]string{naming.AnnotationConfigHash: hash}).
 		WithSpec(pod)
 	return owned(c, appsv1ac.Deployment(naming.Router(c.Name), c.Namespace)).
 		WithSpec(appsv1ac.DeploymentSpec().
@@ -67,6 +59,15 @@ func Deployment(in resources.Input, config string) (*appsv1ac.DeploymentApplyCon
 			WithStrategy(appsv1ac.DeploymentStrategy().WithRollingUpdate(appsv1ac.RollingUpdateDeployment().
 				WithMaxUnavailable(intstr.FromInt32(0)).WithMaxSurge(intstr.FromInt32(1)))).
 			WithTemplate(template)), nil
+}
+
+// settingsHash identifies what the user has set for the pods. It must not change with the operator's release.
+func settingsHash(c *mysqlv1.MySQLCluster) (string, error) {
+	proven := revision.Effective(c).Spec
+	text, err := json.Marshal([]any{
+		c.Spec.Router.Resources, proven.Placement.NodeSelector, proven.Placement.Tolerations, proven.ImagePullSecrets, c.Spec.InheritedMetadata,
+	})
+	return fmt.Sprintf("%x", sha256.Sum256(text)), err
 }
 
 func podSpec(in resources.Input) (*corev1ac.PodSpecApplyConfiguration, error) {
@@ -80,21 +81,23 @@ func podSpec(in resources.Input) (*corev1ac.PodSpecApplyConfiguration, error) {
 		WithRunAsNonRoot(true).
 		WithSeccompProfile(corev1ac.SeccompProfile().WithType(corev1.SeccompProfileTypeRuntimeDefault))
 	if !in.Platform.AssignsUsers {
-		security.WithRunAsUser(userID).WithRunAsGroup(userID)
+		security.WithRunAsUser(userID).WithRunAsGroup(userID).WithFSGroup(userID)
 	}
-	spread := corev1ac.WeightedPodAffinityTerm().WithWeight(spreadWeight).WithPodAffinityTerm(corev1ac.PodAffinityTerm().
-		WithLabelSelector(labelSelector(Selector(in.Cluster))).WithTopologyKey(corev1.LabelHostname))
+	avoid := func(weight int32, pods map[string]string) *corev1ac.WeightedPodAffinityTermApplyConfiguration {
+		return corev1ac.WeightedPodAffinityTerm().WithWeight(weight).WithPodAffinityTerm(corev1ac.PodAffinityTerm().
+			WithLabelSelector(labelSelector(pods)).WithTopologyKey(corev1.LabelHostname))
+	}
+	primary := map[string]string{naming.LabelCluster: in.Cluster.Name, naming.LabelRole: naming.RolePrimary}
 	pod := corev1ac.PodSpec().
 		WithAutomountServiceAccountToken(false).
 		WithEnableServiceLinks(false).
-		WithTerminationGracePeriodSeconds(removalSeconds + drainSeconds + removalSeconds).
+		WithTerminationGracePeriodSeconds(removalSeconds + int64(naming.RouterStopTimeout.Seconds()) + removalSeconds).
 		WithSecurityContext(security).
 		WithNodeSelector(proven.Placement.NodeSelector).
 		WithTolerations(*tolerations...).
 		WithAffinity(corev1ac.Affinity().WithPodAntiAffinity(corev1ac.PodAntiAffinity().
-			WithPreferredDuringSchedulingIgnoredDuringExecution(spread))).
-		WithVolumes(corev1ac.Volume().WithName(naming.VolumeConfig).
-			WithConfigMap(corev1ac.ConfigMapVolumeSource().WithName(naming.Router(in.Cluster.Name)))).
+			WithPreferredDuringSchedulingIgnoredDuringExecution(avoid(spreadWeight, Selector(in.Cluster)), avoid(primaryWeight, primary)))).
+		WithVolumes(certificates(in.Cluster)).
 		WithContainers(container(in).WithResources(compute))
 	for _, secret := range proven.ImagePullSecrets {
 		pod.WithImagePullSecrets(corev1ac.LocalObjectReference().WithName(secret.Name))
@@ -102,7 +105,15 @@ func podSpec(in resources.Input) (*corev1ac.PodSpecApplyConfiguration, error) {
 	return pod, nil
 }
 
-// container relies on the image's stop signal, SIGUSR1, on which HAProxy exits once its sessions have finished.
+// certificates omits the keys of the instances.
+func certificates(c *mysqlv1.MySQLCluster) *corev1ac.VolumeApplyConfiguration {
+	secret := corev1ac.SecretVolumeSource().WithSecretName(naming.SecretTLS(c.Name)).WithDefaultMode(groupReadable)
+	for _, key := range []string{naming.KeyCACert, naming.CertKey(naming.IdentityRouter), naming.PrivateKey(naming.IdentityRouter)} {
+		secret.WithItems(corev1ac.KeyToPath().WithKey(key).WithPath(key))
+	}
+	return corev1ac.Volume().WithName(naming.VolumeTLS).WithSecret(secret)
+}
+
 func container(in resources.Input) *corev1ac.ContainerApplyConfiguration {
 	port := func(name string, number int32) *corev1ac.ContainerPortApplyConfiguration {
 		return corev1ac.ContainerPort().WithName(name).WithContainerPort(number).WithProtocol(corev1.ProtocolTCP)
@@ -113,17 +124,18 @@ func container(in resources.Input) *corev1ac.ContainerApplyConfiguration {
 	}
 	return corev1ac.Container().
 		WithName(naming.ContainerRouter).
-		WithImage(cmp.Or(in.Cluster.Spec.Router.Image, in.Platform.RouterImage, DefaultImage)).
-		WithCommand("haproxy", "-db", "-f", path.Join(naming.PathConfig, configKey)).
-		WithEnv(corev1ac.EnvVar().WithName("POD_IP").WithValueFrom(corev1ac.EnvVarSource().
-			WithFieldRef(corev1ac.ObjectFieldSelector().WithAPIVersion("v1").WithFieldPath("status.podIP")))).
+		WithImage(in.Platform.OperatorImage).
+		WithCommand("/"+naming.BinaryName, "router").
+		WithEnv(
+			corev1ac.EnvVar().WithName(naming.EnvNamespace).WithValue(in.Cluster.Namespace),
+			corev1ac.EnvVar().WithName(naming.EnvCluster).WithValue(in.Cluster.Name),
+		).
 		WithPorts(
 			port(portWrites, naming.PortRouterWrites), port(portReads, naming.PortRouterReads),
 			port(naming.PortNameProbes, naming.PortProbes), port(naming.PortNameMetrics, naming.PortMetrics),
 		).
 		// There is no readiness probe: a pod must stay in the Service without a primary, so that it can hold connections.
-		WithStartupProbe(probe(naming.ProbeStartup).
-			WithInitialDelaySeconds(startupDelaySeconds).WithPeriodSeconds(1).WithFailureThreshold(startupAttempts)).
+		WithStartupProbe(probe(naming.ProbeStartup).WithPeriodSeconds(1).WithFailureThreshold(startupAttempts)).
 		WithLivenessProbe(probe(naming.ProbeLiveness).WithFailureThreshold(livenessAttempts)).
 		WithLifecycle(corev1ac.Lifecycle().WithPreStop(corev1ac.LifecycleHandler().
 			WithSleep(corev1ac.SleepAction().WithSeconds(removalSeconds)))).
@@ -131,7 +143,7 @@ func container(in resources.Input) *corev1ac.ContainerApplyConfiguration {
 			WithAllowPrivilegeEscalation(false).
 			WithReadOnlyRootFilesystem(true).
 			WithCapabilities(corev1ac.Capabilities().WithDrop("ALL"))).
-		WithVolumeMounts(corev1ac.VolumeMount().WithName(naming.VolumeConfig).WithMountPath(naming.PathConfig).WithReadOnly(true))
+		WithVolumeMounts(corev1ac.VolumeMount().WithName(naming.VolumeTLS).WithMountPath(naming.PathTLS).WithReadOnly(true))
 }
 
 // requirements adds the defaults for each resource that the spec does not mention.

@@ -34,7 +34,7 @@ func NetworkPolicies(c *mysqlv1.MySQLCluster, existing []networkingv1.NetworkPol
 	routers := resources.Sources{Peers: []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: Selector(c)}}}}
 	clients, badClients := exposure.Clients(c).Rules(naming.PortRouterWrites, naming.PortRouterReads)
 	scrapers, badScrapers := exposure.Scrapers(c).Rules(naming.PortMetrics)
-	access, badAccess := routers.Rules(naming.PortMySQL, naming.PortProbes)
+	access, badAccess := routers.Rules(naming.PortMySQL, naming.PortManager, naming.PortProbes) // the last is for HAProxy's checks
 	if err := errors.Join(badClients, badScrapers, badAccess); err != nil {
 		return nil, err
 	}

@@ -22,11 +22,6 @@ func Replicas(spec *mysqlv1.RouterSpec) int32 {
 	return ptr.Deref(spec.Replicas, mysqlv1.DefaultRouterReplicas)
 }
 
-// ConfigMap returns the ConfigMap that holds the result of Config.
-func ConfigMap(c *mysqlv1.MySQLCluster, config string) *corev1ac.ConfigMapApplyConfiguration {
-	return owned(c, corev1ac.ConfigMap(naming.Router(c.Name), c.Namespace)).WithData(map[string]string{configKey: config})
-}
-
 // Service returns the Service that clients connect to.
 func Service(c *mysqlv1.MySQLCluster) *corev1ac.ServiceApplyConfiguration {
 	return owned(c, corev1ac.Service(naming.Router(c.Name), c.Namespace)).

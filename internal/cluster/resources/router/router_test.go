@@ -4,8 +4,6 @@ package router
 
 import (
 	"bytes"
-	"os"
-	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -32,13 +30,12 @@ func input(t *testing.T, spec string) resources.Input {
 	if err := yaml.UnmarshalStrict([]byte(spec), &c.Spec); err != nil {
 		t.Fatal(err)
 	}
-	return resources.Input{Cluster: c}
+	return resources.Input{Cluster: c, Platform: resources.Platform{OperatorImage: "example.com/operator:1"}}
 }
 
-// manifests returns every object except the ConfigMap, whose content has its own golden file.
 func manifests(in resources.Input) []byte {
 	c := in.Cluster
-	objects := []any{must(Deployment(in, must(Config(in)))), Service(c), PodDisruptionBudget(c)}
+	objects := []any{must(Deployment(in)), Service(c), PodDisruptionBudget(c)}
 	if c.Spec.Router.MaxReplicas != nil {
 		objects = append(objects, Autoscaler(c))
 	}
@@ -65,7 +62,6 @@ func TestRouterIsClosedByAPolicyForItOrForTheInstances(t *testing.T) {
 
 func TestObjectsMatchTheGoldenFiles(t *testing.T) {
 	minimal := input(t, `router: {}`)
-	golden.Compare(t, "testdata/haproxy.golden.cfg", []byte(must(Config(minimal))))
 	golden.Compare(t, "testdata/minimal.golden.yaml", manifests(minimal))
 
 	full := input(t, `
@@ -74,17 +70,12 @@ imagePullSecrets: [{name: pull}]
 placement: {nodeSelector: {pool: db}, tolerations: [{key: db, operator: Exists}]}
 networkPolicy: {clients: [{podSelector: {matchLabels: {app: shop}}}], metrics: [{namespaceSelector: {}}]}
 inheritedMetadata: {labels: {team: a}, annotations: {note: b}}`)
-	full.Platform = resources.Platform{AssignsUsers: true, ClusterDomain: "example.test", RouterImage: "example.com/mirror"}
+	full.Platform.AssignsUsers = true
 	golden.Compare(t, "testdata/full.golden.yaml", manifests(full))
-	for _, want := range []string{"nbthread 2\n", " db-8.db-pods.shop.svc.example.test:3306 "} {
-		if !strings.Contains(must(Config(full)), want) {
-			t.Errorf("the configuration lacks %q", want)
-		}
-	}
 }
 
 func TestScalingDoesNotChangeThePodTemplate(t *testing.T) {
-	template := func(in resources.Input) any { return must(Deployment(in, must(Config(in)))).Spec.Template }
+	template := func(in resources.Input) any { return must(Deployment(in)).Spec.Template }
 	scaled := input(t, `{replicas: 9, readReplicas: 8, replication: {maxLag: 1m}, router: {replicas: 5, maxReplicas: 9}}`)
 	if diff := cmp.Diff(template(input(t, `{replicas: 1, router: {}}`)), template(scaled)); diff != "" {
 		t.Error(diff)
@@ -95,11 +86,5 @@ func TestRouterPodsAreNotSelectedAsInstances(t *testing.T) {
 	c := input(t, `router: {}`).Cluster
 	if labels.SelectorFromSet(resources.Selector(c)).Matches(labels.Set(podLabels(c))) {
 		t.Errorf("the instances' selector matches %v", podLabels(c))
-	}
-}
-
-func TestDefaultImageIsTheOneInTheBundle(t *testing.T) {
-	if want := "\nHAPROXY_IMAGE ?= " + DefaultImage + "\n"; !bytes.Contains(must(os.ReadFile("../../../../make/images.mk")), []byte(want)) {
-		t.Errorf("make/images.mk lacks %q", want)
 	}
 }

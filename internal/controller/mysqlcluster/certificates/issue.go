@@ -88,6 +88,10 @@ func (p *pass) storeCertificates(ctx context.Context, data map[string][]byte, is
 // issueAll returns the data for the TLS Secret. It keeps the valid certificates and issues the others.
 func (p *pass) issueAll(instances []string, live *corev1.Secret) (data map[string][]byte, issued []string, err error) {
 	data = map[string][]byte{naming.KeyCACert: p.out.CA.Bundle}
+	// A router that may not be changed keeps running, whatever the spec says.
+	if p.Cluster.Spec.Router != nil || !p.MayChange && live.Data[naming.CertKey(naming.IdentityRouter)] != nil {
+		instances = append(slices.Clone(instances), naming.IdentityRouter)
+	}
 	for _, name := range instances {
 		pair := pki.Pair{CertPEM: live.Data[naming.CertKey(name)], KeyPEM: live.Data[naming.PrivateKey(name)]}
 		request := p.Request(name, pair)
@@ -102,15 +106,20 @@ func (p *pass) issueAll(instances []string, live *corev1.Secret) (data map[strin
 	return data, issued, nil
 }
 
-// Request describes the certificate of an instance. A cluster that is paused or has an invalid spec keeps
-// the names in its current certificate. Otherwise an invalid name would prevent every renewal.
+// Request describes the certificate of an instance or of naming.IdentityRouter. A cluster that is paused or has an
+// invalid spec keeps the names in its current certificate. Otherwise an invalid name would prevent every renewal.
 func (in Input) Request(instance string, current pki.Pair) pki.Request {
 	names := pki.ServerNames{ClusterDomain: in.Objects.Platform.ClusterDomain}
 	if in.MayChange {
 		names.Extra = in.Cluster.Spec.TLS.ExtraDNSNames
-		return names.Request(in.Cluster.Namespace, in.Cluster.Name, instance)
 	}
 	request := names.Request(in.Cluster.Namespace, in.Cluster.Name, instance)
+	if instance == naming.IdentityRouter {
+		request = names.RouterRequest(in.Cluster.Namespace, in.Cluster.Name)
+	}
+	if in.MayChange {
+		return request
+	}
 	if cert, err := pki.ParseCertificate(current.CertPEM); err == nil {
 		request.DNSNames = cert.DNSNames
 	}

@@ -32,6 +32,7 @@ func Report(s *wire.Snapshot) planner.Report {
 		DownFor:         milliseconds(s.GetDownMilliseconds()),
 		Hang:            toHang(s.GetHang()),
 		LongWrite:       toLongWrite(s.GetLongWrite()),
+		Moving:          time.Duration(s.GetMovingSeconds()) * time.Second,
 	}
 	if s.Errant != nil {
 		if set, err := gtid.Parse(s.GetErrant()); err == nil {

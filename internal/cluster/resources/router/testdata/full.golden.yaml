@@ -30,7 +30,7 @@ spec:
   template:
     metadata:
       annotations:
-        mysql.keelson.dev/config-hash: ae9e0a776e8fbb367bad5e8e4dbe88078c1f34ade560adbea98bf76cf7a4056f
+        mysql.keelson.dev/config-hash: 58b2939d322c08405be50112d7c5683621905916b28e0cfcb427828db83d3ded
         note: b
       labels:
         app.kubernetes.io/component: router
@@ -48,20 +48,24 @@ spec:
                   mysql.keelson.dev/router-of: db
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  mysql.keelson.dev/cluster: db
+                  mysql.keelson.dev/role: primary
+              topologyKey: kubernetes.io/hostname
+            weight: 50
       automountServiceAccountToken: false
       containers:
       - command:
-        - haproxy
-        - -db
-        - -f
-        - /etc/keelson/config/haproxy.cfg
+        - /manager
+        - router
         env:
-        - name: POD_IP
-          valueFrom:
-            fieldRef:
-              apiVersion: v1
-              fieldPath: status.podIP
-        image: example.com/haproxy:3
+        - name: KEELSON_NAMESPACE
+          value: shop
+        - name: KEELSON_CLUSTER
+          value: db
+        image: example.com/operator:1
         lifecycle:
           preStop:
             sleep:
@@ -72,7 +76,7 @@ spec:
             path: /livez
             port: probes
           timeoutSeconds: 5
-        name: haproxy
+        name: router
         ports:
         - containerPort: 3306
           name: writes
@@ -89,7 +93,7 @@ spec:
         resources:
           limits:
             cpu: 1500m
-            memory: 256Mi
+            memory: 1Gi
           requests:
             memory: 64Mi
         securityContext:
@@ -103,12 +107,11 @@ spec:
           httpGet:
             path: /startupz
             port: probes
-          initialDelaySeconds: 3
           periodSeconds: 1
           timeoutSeconds: 5
         volumeMounts:
-        - mountPath: /etc/keelson/config
-          name: config
+        - mountPath: /etc/keelson/tls
+          name: tls
           readOnly: true
       enableServiceLinks: false
       imagePullSecrets:
@@ -124,9 +127,17 @@ spec:
       - key: db
         operator: Exists
       volumes:
-      - configMap:
-          name: db-router
-        name: config
+      - name: tls
+        secret:
+          defaultMode: 288
+          items:
+          - key: ca.crt
+            path: ca.crt
+          - key: router.crt
+            path: router.crt
+          - key: router.key
+            path: router.key
+          secretName: db-tls
 ---
 apiVersion: v1
 kind: Service
@@ -300,6 +311,8 @@ spec:
           mysql.keelson.dev/router-of: db
     ports:
     - port: 3306
+      protocol: TCP
+    - port: 8443
       protocol: TCP
     - port: 8080
       protocol: TCP

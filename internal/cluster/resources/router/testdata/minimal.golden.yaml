@@ -27,7 +27,7 @@ spec:
   template:
     metadata:
       annotations:
-        mysql.keelson.dev/config-hash: 4fc0393a41ebd35616f2b39dbddcdbe4a1e74eaf073cbdecd4054264d16a3da5
+        mysql.keelson.dev/config-hash: cd0bdc236ae17973410b9443947957009dae12a077e3369d4e9e6a61b801772b
       labels:
         app.kubernetes.io/component: router
         app.kubernetes.io/managed-by: keelson-mysql-operator
@@ -43,20 +43,24 @@ spec:
                   mysql.keelson.dev/router-of: db
               topologyKey: kubernetes.io/hostname
             weight: 100
+          - podAffinityTerm:
+              labelSelector:
+                matchLabels:
+                  mysql.keelson.dev/cluster: db
+                  mysql.keelson.dev/role: primary
+              topologyKey: kubernetes.io/hostname
+            weight: 50
       automountServiceAccountToken: false
       containers:
       - command:
-        - haproxy
-        - -db
-        - -f
-        - /etc/keelson/config/haproxy.cfg
+        - /manager
+        - router
         env:
-        - name: POD_IP
-          valueFrom:
-            fieldRef:
-              apiVersion: v1
-              fieldPath: status.podIP
-        image: docker.io/library/haproxy:3.2
+        - name: KEELSON_NAMESPACE
+          value: shop
+        - name: KEELSON_CLUSTER
+          value: db
+        image: example.com/operator:1
         lifecycle:
           preStop:
             sleep:
@@ -67,7 +71,7 @@ spec:
             path: /livez
             port: probes
           timeoutSeconds: 5
-        name: haproxy
+        name: router
         ports:
         - containerPort: 3306
           name: writes
@@ -83,7 +87,7 @@ spec:
           protocol: TCP
         resources:
           limits:
-            memory: 256Mi
+            memory: 1Gi
           requests:
             cpu: 100m
             memory: 64Mi
@@ -98,25 +102,33 @@ spec:
           httpGet:
             path: /startupz
             port: probes
-          initialDelaySeconds: 3
           periodSeconds: 1
           timeoutSeconds: 5
         volumeMounts:
-        - mountPath: /etc/keelson/config
-          name: config
+        - mountPath: /etc/keelson/tls
+          name: tls
           readOnly: true
       enableServiceLinks: false
       securityContext:
-        runAsGroup: 99
+        fsGroup: 65532
+        runAsGroup: 65532
         runAsNonRoot: true
-        runAsUser: 99
+        runAsUser: 65532
         seccompProfile:
           type: RuntimeDefault
       terminationGracePeriodSeconds: 70
       volumes:
-      - configMap:
-          name: db-router
-        name: config
+      - name: tls
+        secret:
+          defaultMode: 288
+          items:
+          - key: ca.crt
+            path: ca.crt
+          - key: router.crt
+            path: router.crt
+          - key: router.key
+            path: router.key
+          secretName: db-tls
 ---
 apiVersion: v1
 kind: Service
@@ -236,6 +248,8 @@ spec:
           mysql.keelson.dev/router-of: db
     ports:
     - port: 3306
+      protocol: TCP
+    - port: 8443
       protocol: TCP
     - port: 8080
       protocol: TCP
