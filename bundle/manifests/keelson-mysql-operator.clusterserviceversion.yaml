@@ -780,8 +780,8 @@ spec:
         x-descriptors:
         - urn:alm:descriptor:com.tectonic.ui:advanced
       - description: |-
-          router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
-          primary, and balance reads. Removing it deletes them.
+          router adds pods that keep sessions open through switchovers and updates, close those of a failed instance, and
+          balance reads. Removing it deletes them.
         displayName: Router
         path: router
         x-descriptors:
@@ -1430,7 +1430,7 @@ spec:
       StorageClass, or hibernate a cluster.
     * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
     * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them, unless it asks for another restore.
-    * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
+    * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional router that keeps sessions open in a switchover.
     * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
     * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
       crash-looping instance gets a report with its probable cause.
@@ -1667,6 +1667,16 @@ spec:
           - monitoring.coreos.com
           resources:
           - podmonitors
+          verbs:
+          - create
+          - delete
+          - get
+          - list
+          - patch
+          - watch
+        - apiGroups:
+          - monitoring.coreos.com
+          resources:
           - prometheusrules
           verbs:
           - create
@@ -1851,8 +1861,6 @@ spec:
                 env:
                 - name: RELATED_IMAGE_MYSQL_9_7_4
                   value: docker.io/library/mysql:9.7.4
-                - name: RELATED_IMAGE_HAPROXY
-                  value: docker.io/library/haproxy:3.2
                 - name: WATCH_NAMESPACE
                   valueFrom:
                     fieldRef:
@@ -1972,8 +1980,6 @@ spec:
     name: manager
   - image: docker.io/library/mysql:9.7.4
     name: mysql-9-7-4
-  - image: docker.io/library/haproxy:3.2
-    name: haproxy
   version: 0.6.0
   webhookdefinitions:
   - admissionReviewVersions:

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d30a946665e3027914b38be978afbbb7ce307f1180c4051636f67b437b8cb607
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4063a37cddc52f73ef2d202dabe96209a1f26ce9f8edce9c6be0615bcc5b26c5
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -2442,8 +2442,8 @@ properties:
           x-descriptors:
           - urn:alm:descriptor:com.tectonic.ui:advanced
         - description: |-
-            router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
-            primary, and balance reads. Removing it deletes them.
+            router adds pods that keep sessions open through switchovers and updates, close those of a failed instance, and
+            balance reads. Removing it deletes them.
           displayName: Router
           path: router
           x-descriptors:
@@ -3092,7 +3092,7 @@ properties:
         StorageClass, or hibernate a cluster.
       * **Repair.** A former primary rejoins as a replica, without a full clone where possible.
       * **Adoption.** Deleting a MySQLCluster retains its PVCs by default. A new cluster with the same name adopts them, unless it asks for another restore.
-      * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional HAProxy router.
+      * **Read scaling.** Asynchronous read replicas that commits never wait for, and an optional router that keeps sessions open in a switchover.
       * **Monitoring.** Database and query metrics, alerts with runbooks, a dashboard, and an audit trail of every change.
       * **Diagnostics.** Conditions, events and `kubectl mysql why` show what the operator is waiting for and what you can do. A
         crash-looping instance gets a report with its probable cause.
@@ -3209,10 +3209,8 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:d30a946665e3027914b38be978afbbb7ce307f1180c4051636f67b437b8cb607
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4063a37cddc52f73ef2d202dabe96209a1f26ce9f8edce9c6be0615bcc5b26c5
   name: ""
-- image: docker.io/library/haproxy:3.2
-  name: haproxy
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4
 - image: ghcr.io/keelson-dev/mysql-operator:v0.6.0

@@ -15,7 +15,7 @@ manager:
   args:
     - --leader-elect
 
-  ## DNS domain of the Kubernetes cluster, for server certificates and the router (default: detected)
+  ## DNS domain of the Kubernetes cluster, for server certificates (default: detected)
   ##
   clusterDomain: ""
 

@@ -36,7 +36,7 @@ type userCertificate struct {
 func (c *certificates) load() error {
 	var files [3][]byte
 	var errs [3]error
-	for i, name := range []string{naming.KeyCACert, naming.CertKey(naming.IdentityRouter), naming.PrivateKey(naming.IdentityRouter)} {
+	for i, name := range []string{naming.KeyCACert, naming.KeyRouterCert, naming.KeyRouterKey} {
 		files[i], errs[i] = os.ReadFile(filepath.Join(c.dir, name)) //nolint:gosec // the pod's own layout
 	}
 	if err := errors.Join(errs[:]...); err != nil {

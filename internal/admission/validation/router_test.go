@@ -2,7 +2,13 @@
 
 package validation
 
-import "testing"
+import (
+	"slices"
+	"strings"
+	"testing"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+)
 
 func routerRows() map[string]row {
 	return map[string]row{
@@ -21,6 +27,15 @@ func TestInvalidRouterIsRejectedButDoesNotBlockReconciliation(t *testing.T) {
 		}
 		if errs := Validate(c); len(errs) > 0 {
 			t.Errorf("%s: Validate() = %v, want nothing", name, errs)
+		}
+	}
+}
+
+func TestRouterImageIsReportedAsIgnored(t *testing.T) {
+	for image, want := range map[string]bool{"": false, "example.com/haproxy:3": true} {
+		got := Warnings(&mysqlv1.MySQLCluster{Spec: mysqlv1.MySQLClusterSpec{Router: &mysqlv1.RouterSpec{Image: image}}})
+		if slices.ContainsFunc(got, func(w string) bool { return strings.HasPrefix(w, "spec.router.image: it is ignored") }) != want {
+			t.Errorf("the image %q gives the warnings %q", image, got)
 		}
 	}
 }

@@ -33,7 +33,8 @@ func fieldEdits() map[string]fieldEdit {
 			value: "{group: a, self: a, primary: {site: a, term: 1}, peers: [{name: b, stream: {host: b, secretRef: {name: b}}}]}",
 			test:  "test/e2e/sites_test.go:TestSitesRefuseAWrongPeer", uses: "s.Sites",
 		},
-		"initialSQL": {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
+		"router.image": {value: "example.com/haproxy:3", test: "internal/admission/validation/router_test.go:TestRouterImageIsReportedAsIgnored", uses: "Image"},
+		"initialSQL":   {value: "{configMapRef: {name: a}}", test: "test/e2e/initialsql_test.go:TestInitialSQLRunsBeforeReady", uses: "Spec.InitialSQL"},
 
 		"secretTemplate.annotations": {value: "{a: b}", changes: "connection Secret"},
 		"secretTemplate.data":        {value: "{a: b}", changes: "connection Secret"},
@@ -102,7 +103,7 @@ func changedOutputs() map[string]map[string]string {
 			"inheritedMetadata.labels": "{team: shop}", "inheritedMetadata.annotations": "{team: shop}",
 		},
 		"router": {
-			"router.replicas": "3", "router.maxReplicas": "5", "router.targetCPU": "50", "router.image": "example.com/haproxy:3",
+			"router.replicas": "3", "router.maxReplicas": "5", "router.targetCPU": "50",
 			"router.resources.limits": "{memory: 1Gi}", "router.resources.requests": "{cpu: 1}",
 		},
 		"NetworkPolicy": {

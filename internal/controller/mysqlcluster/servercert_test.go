@@ -13,6 +13,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/testing/userca"
 )
 
@@ -52,5 +53,27 @@ func TestLastGoodServerCertificateOutlivesItsSecret(t *testing.T) {
 	got = e.mustBe(mysqlv1.ConditionServerCertificateReady, metav1.ConditionFalse, mysqlv1.ReasonCertificateLoading)
 	if !strings.Contains(got.Message, "c-0 to return") || holds(naming.SecretTLS(c.Name), naming.KeyServerCertificate, leaf.CertPEM) {
 		t.Errorf("the certificate is left after the removal, or the message is %q", got.Message)
+	}
+}
+
+// A manager holds binlogs for each instance that has a certificate in the Secret.
+func TestRouterCertificateIsNotThatOfAnInstance(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, 1)
+	c := e.cluster(1)
+	c.Spec.Router = &mysqlv1.RouterSpec{}
+	e.create(c)
+	e.mustSettle()
+	stored := &corev1.Secret{}
+	e.must(e.r.Uncached.Get(t.Context(), client.ObjectKey{Namespace: c.Namespace, Name: naming.SecretTLS(c.Name)}, stored))
+	for key := range stored.Data {
+		if name, is := strings.CutSuffix(key, naming.CertKey("")); is && key != naming.KeyCACert && !naming.IsInstance(c.Name, name) {
+			t.Errorf("the key %s names no instance", key)
+		}
+	}
+	cert, err := pki.ParseCertificate(stored.Data[naming.KeyRouterCert])
+	e.must(err)
+	if cert.VerifyHostname(naming.Router(c.Name)) != nil || cert.VerifyHostname(naming.ServiceRW(c.Name)) == nil {
+		t.Errorf("the router has the names %v", cert.DNSNames)
 	}
 }

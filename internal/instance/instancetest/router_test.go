@@ -65,7 +65,7 @@ func (w *world) startRouter() *routed {
 	pair, err := w.ca.Issue(pki.ServerNames{}.RouterRequest(namespace, cluster), time.Now())
 	w.must(err)
 	for name, content := range map[string][]byte{
-		naming.KeyCACert: w.ca.CertPEM(), naming.CertKey(naming.IdentityRouter): pair.CertPEM, naming.PrivateKey(naming.IdentityRouter): pair.KeyPEM,
+		naming.KeyCACert: w.ca.CertPEM(), naming.KeyRouterCert: pair.CertPEM, naming.KeyRouterKey: pair.KeyPEM,
 	} {
 		w.must(os.WriteFile(filepath.Join(dir, name), content, 0o600))
 	}

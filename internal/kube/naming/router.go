@@ -26,6 +26,13 @@ const (
 	ContainerHAProxy = "haproxy"
 )
 
+// The keys of SecretTLS for the router. They do not end as CertKey does, because a manager would then hold binlogs for
+// an instance of that name.
+const (
+	KeyRouterCert = "router-cert.pem"
+	KeyRouterKey  = "router-key.pem"
+)
+
 // RouterStopTimeout is how long a stopping router pod waits for transactions.
 const RouterStopTimeout = time.Minute
 

@@ -42,7 +42,7 @@ func clientTest(t *testing.T) string {
 }
 
 // Each side has a server of its own, because some tests leave settings and accounts behind.
-func TestClientProtocolIsTheSameThroughTheRelay(t *testing.T) {
+func TestRelayPassesTheClientTests(t *testing.T) {
 	program, dir := clientTest(t), t.TempDir()
 	start := func() *legacy.Server {
 		s := legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t), Flags: []string{"--skip-log-bin", "--local-infile"}})

@@ -21,7 +21,7 @@ import (
 var differing = map[string]string{}
 
 // Each side has a server of its own, so that both run at once.
-func TestSuiteFilesGiveTheSameOutputThroughTheRelay(t *testing.T) {
+func TestRelayChangesNoOutputOfTheSuite(t *testing.T) {
 	const tries, timeout = 3, 2 * time.Minute
 	suite := plain.OpenSuite(t)
 	var targets [2]plain.Target

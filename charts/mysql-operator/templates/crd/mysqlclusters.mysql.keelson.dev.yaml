@@ -3034,13 +3034,12 @@ spec:
                 type: object
               router:
                 description: |-
-                  router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
-                  primary, and balance reads. Removing it deletes them.
+                  router adds pods that keep sessions open through switchovers and updates, close those of a failed instance, and
+                  balance reads. Removing it deletes them.
                 properties:
                   image:
-                    description: |-
-                      image is a container image to use instead of the official haproxy image. It must have HAProxy 2.6 or later on PATH,
-                      be able to run as any non-root user, and have the stop signal SIGUSR1.
+                    description: 'image is ignored: the router runs from the operator''s
+                      image.'
                     maxLength: 512
                     minLength: 1
                     type: string
@@ -3065,7 +3064,7 @@ spec:
                   resources:
                     description: |-
                       resources are the compute resources of each router pod. If CPU is not mentioned, 100m is requested. If memory is
-                      not mentioned, 64Mi is requested and the limit is 256Mi.
+                      not mentioned, 64Mi is requested and the limit is 1Gi. A lower limit allows fewer than 8,192 sessions.
                     properties:
                       claims:
                         description: |-

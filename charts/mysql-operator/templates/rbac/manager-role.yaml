@@ -152,6 +152,16 @@ rules:
   - monitoring.coreos.com
   resources:
   - podmonitors
+  verbs:
+  - create
+  - delete
+  - get
+  - list
+  - patch
+  - watch
+- apiGroups:
+  - monitoring.coreos.com
+  resources:
   - prometheusrules
   verbs:
   - create

@@ -108,7 +108,7 @@ func podSpec(in resources.Input) (*corev1ac.PodSpecApplyConfiguration, error) {
 // certificates omits the keys of the instances.
 func certificates(c *mysqlv1.MySQLCluster) *corev1ac.VolumeApplyConfiguration {
 	secret := corev1ac.SecretVolumeSource().WithSecretName(naming.SecretTLS(c.Name)).WithDefaultMode(groupReadable)
-	for _, key := range []string{naming.KeyCACert, naming.CertKey(naming.IdentityRouter), naming.PrivateKey(naming.IdentityRouter)} {
+	for _, key := range []string{naming.KeyCACert, naming.KeyRouterCert, naming.KeyRouterKey} {
 		secret.WithItems(corev1ac.KeyToPath().WithKey(key).WithPath(key))
 	}
 	return corev1ac.Volume().WithName(naming.VolumeTLS).WithSecret(secret)

@@ -89,11 +89,12 @@ func (p *pass) storeCertificates(ctx context.Context, data map[string][]byte, is
 func (p *pass) issueAll(instances []string, live *corev1.Secret) (data map[string][]byte, issued []string, err error) {
 	data = map[string][]byte{naming.KeyCACert: p.out.CA.Bundle}
 	// A router that may not be changed keeps running, whatever the spec says.
-	if p.Cluster.Spec.Router != nil || !p.MayChange && live.Data[naming.CertKey(naming.IdentityRouter)] != nil {
+	if p.Cluster.Spec.Router != nil || !p.MayChange && live.Data[naming.KeyRouterCert] != nil {
 		instances = append(slices.Clone(instances), naming.IdentityRouter)
 	}
 	for _, name := range instances {
-		pair := pki.Pair{CertPEM: live.Data[naming.CertKey(name)], KeyPEM: live.Data[naming.PrivateKey(name)]}
+		cert, key := keysOf(name)
+		pair := pki.Pair{CertPEM: live.Data[cert], KeyPEM: live.Data[key]}
 		request := p.Request(name, pair)
 		if p.out.CA.Issuer.StaleAmong(p.out.CA.Bundle, pair, request, p.Now) != "" {
 			if pair, err = p.out.CA.Issuer.Issue(request, p.Now); err != nil {
@@ -101,9 +102,21 @@ func (p *pass) issueAll(instances []string, live *corev1.Secret) (data map[strin
 			}
 			issued = append(issued, name)
 		}
-		data[naming.CertKey(name)], data[naming.PrivateKey(name)] = pair.CertPEM, pair.KeyPEM
+		data[cert], data[key] = pair.CertPEM, pair.KeyPEM
 	}
 	return data, issued, nil
+}
+
+func keysOf(name string) (cert, key string) {
+	if name == naming.IdentityRouter {
+		return naming.KeyRouterCert, naming.KeyRouterKey
+	}
+	return naming.CertKey(name), naming.PrivateKey(name)
+}
+
+// isIssued reports whether a key of the TLS Secret has a certificate that the CA has issued.
+func isIssued(key string) bool {
+	return key == naming.KeyRouterCert || key != naming.KeyCACert && strings.HasSuffix(key, naming.CertKey(""))
 }
 
 // Request describes the certificate of an instance or of naming.IdentityRouter. A cluster that is paused or has an
@@ -143,7 +156,7 @@ func (p *pass) bundleOf(ca pki.CA, live *corev1.Secret) ([]byte, error) {
 
 func (p *pass) rotationComplete(ca pki.CA, live *corev1.Secret) bool {
 	for key, value := range live.Data {
-		if key != naming.KeyCACert && strings.HasSuffix(key, naming.CertKey("")) && !ca.HasSucceeded(value, p.Now) {
+		if isIssued(key) && !ca.HasSucceeded(value, p.Now) {
 			return false
 		}
 	}

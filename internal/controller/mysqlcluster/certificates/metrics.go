@@ -3,8 +3,6 @@
 package certificates
 
 import (
-	"strings"
-
 	corev1 "k8s.io/api/core/v1"
 
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -18,7 +16,7 @@ import (
 func (p *pass) exportCertificateExpiry(stored *corev1.Secret) {
 	_, first := servercert.Describe(stored.Data[naming.KeyServerCertificate])
 	for key, text := range stored.Data {
-		if key == naming.KeyCACert || !strings.HasSuffix(key, naming.CertKey("")) {
+		if !isIssued(key) {
 			continue
 		}
 		if cert, err := pki.ParseCertificate(text); err == nil && (first.IsZero() || cert.NotAfter.Before(first)) {

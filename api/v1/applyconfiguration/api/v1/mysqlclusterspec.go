@@ -65,8 +65,8 @@ type MySQLClusterSpecApplyConfiguration struct {
 	TLS *TLSSpecApplyConfiguration `json:"tls,omitempty"`
 	// services configures the Services <name>-rw and <name>-ro.
 	Services *ServicesSpecApplyConfiguration `json:"services,omitempty"`
-	// router adds HAProxy pods that close the sessions of a failed instance, hold new connections during a change of
-	// primary, and balance reads. Removing it deletes them.
+	// router adds pods that keep sessions open through switchovers and updates, close those of a failed instance, and
+	// balance reads. Removing it deletes them.
 	Router *RouterSpecApplyConfiguration `json:"router,omitempty"`
 	// networkPolicy configures who may connect to the instances.
 	NetworkPolicy *NetworkPolicySpecApplyConfiguration `json:"networkPolicy,omitempty"`

@@ -11,7 +11,7 @@ import (
 // RouterSpecApplyConfiguration represents a declarative configuration of the RouterSpec type for use
 // with apply.
 //
-// RouterSpec configures HAProxy pods behind the Service <name>-router, which has port 3306 for writes and port 3307 for
+// RouterSpec configures the pods behind the Service <name>-router, which has port 3306 for writes and port 3307 for
 // reads. See docs/router.md.
 type RouterSpecApplyConfiguration struct {
 	// replicas is the number of router pods, from 1 to 64. The default is 2. With maxReplicas, it is the minimum.
@@ -23,10 +23,9 @@ type RouterSpecApplyConfiguration struct {
 	// default is 70.
 	TargetCPU *int32 `json:"targetCPU,omitempty"`
 	// resources are the compute resources of each router pod. If CPU is not mentioned, 100m is requested. If memory is
-	// not mentioned, 64Mi is requested and the limit is 256Mi.
+	// not mentioned, 64Mi is requested and the limit is 1Gi. A lower limit allows fewer than 8,192 sessions.
 	Resources *corev1.ResourceRequirements `json:"resources,omitempty"`
-	// image is a container image to use instead of the official haproxy image. It must have HAProxy 2.6 or later on PATH,
-	// be able to run as any non-root user, and have the stop signal SIGUSR1.
+	// image is ignored: the router runs from the operator's image.
 	Image *string `json:"image,omitempty"`
 }
 

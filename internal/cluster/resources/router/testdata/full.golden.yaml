@@ -133,10 +133,10 @@ spec:
           items:
           - key: ca.crt
             path: ca.crt
-          - key: router.crt
-            path: router.crt
-          - key: router.key
-            path: router.key
+          - key: router-cert.pem
+            path: router-cert.pem
+          - key: router-key.pem
+            path: router-key.pem
           secretName: db-tls
 ---
 apiVersion: v1
