@@ -107,6 +107,11 @@ func (m *Moves) set(step *wire.Move) {
 func (m *Moves) awaits(step *wire.Move) bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
+	if m.step == nil {
+		return false
+	} else if m.step.GetId() != step.GetId() { // the routers report only the latest move
+		step = &wire.Move{Id: m.step.GetId(), Step: wire.MoveStep_MOVE_STEP_HOLD}
+	}
 	for l := range m.links {
 		hasFinished := l.finished.GetId() == step.GetId() && l.finished.GetStep() >= step.GetStep()
 		if !hasFinished && time.Since(l.heard) < silentAfter {

@@ -66,3 +66,18 @@ func TestMoveWaitsForEachRouterThatAnswers(t *testing.T) {
 		})
 	}
 }
+
+// A terminating primary can be told to hand over after it has begun to move its sessions.
+func TestReplacedMoveEndsWithItsSuccessor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		finished, ended := make(chan struct{}), make(chan struct{})
+		defer close(ended)
+		m := &Moves{Finished: func() { finished <- struct{}{} }}
+		go pod{prepare: time.Second}.run(m, m.Join(), ended)
+		first, _ := m.Begin(logr.Discard()), m.Begin(logr.Discard())
+		<-finished
+		if <-finished; first.Took().Round(time.Second) != time.Second {
+			t.Errorf("the first move took %s", first.Took())
+		}
+	})
+}

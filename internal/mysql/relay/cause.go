@@ -83,6 +83,8 @@ const (
 	errorShutdown           = 1053
 	errorTooLarge           = 1153
 	errorTimeout            = 1159
+	errorTooManyOfUser      = 1203
+	errorUserLimit          = 1226
 	errorOffline            = 3032
 )
 

@@ -11,7 +11,7 @@ import (
 )
 
 const (
-	// maxStatementText bounds the texts of a session's prepared statements. One that exceeds it cannot move.
+	// maxStatementText bounds the texts and types of a session's prepared statements. One that exceeds it cannot move.
 	maxStatementText = 4 << 20
 	// maxTypes is enough for the types of all parameters that MySQL allows.
 	maxTypes = 256 << 10
@@ -64,12 +64,10 @@ func (s *session) adapt(x *exchange, prefix []byte, size int) ([]byte, error) {
 }
 
 func (s *session) adaptQuery(x *exchange, prefix []byte, size int) ([]byte, error) {
+	text, isPlain := bytes.CutPrefix(prefix[1:], []byte(s.server.queryPrefix()))
+	x.words.hasAttributes = !isPlain
 	x.see(prefix[1:])
-	if len(prefix) < size || x.words.end()&(saysUse|saysKill) == 0 {
-		return prefix, nil
-	}
-	text, isPlain := bytes.CutPrefix(prefix[1:], s.server.queryArgument(""))
-	if !isPlain {
+	if !isPlain || len(prefix) < size || x.words.end()&(saysUse|saysKill) == 0 {
 		return prefix, nil
 	}
 	x.argument = bytes.Clone(text)
@@ -110,7 +108,7 @@ func (s *session) adaptTypes(st *statement, prefix []byte, size int) ([]byte, er
 	case err != nil || at == 0:
 		return prefix, nil //nolint:nilerr // the server refuses a malformed command
 	case types != nil:
-		st.types, st.lacksTypes = append(st.types[:0], types...), false
+		s.state.keepTypes(st, types)
 	case st.lacksTypes:
 		st.lacksTypes = false
 		return slices.Concat(prefix[:at], []byte{1}, st.types, prefix[at+1:]), nil

@@ -44,7 +44,7 @@ var rarePatterns = []string{
 	"{XA START 'x'|XA END 'x'; XA ROLLBACK 'x'|SET rand_seed1 = 1, rand_seed2 = 2}",
 }
 
-const preparedPatterns = "{SELECT ?, DATABASE()|SELECT id, n FROM t WHERE id > ?|INSERT INTO t (n) VALUES (?)|SELECT FOUND_ROWS(), ?|SET @x = ?|SELECT missing, ?}"
+const preparedPatterns = "{SELECT ?, DATABASE()|SELECT id, n FROM t WHERE id > ?|INSERT INTO t (n) VALUES (?)|SELECT FOUND_ROWS(), ?|SET @x = ?|SELECT missing, ?|SELECT 'é' || ?}"
 
 const schema = `DROP TABLE IF EXISTS %[1]s.t; CREATE TABLE %[1]s.t (id INT PRIMARY KEY AUTO_INCREMENT, n INT); INSERT INTO %[1]s.t (n) VALUES (%[2]d), (0);
 	DROP PROCEDURE IF EXISTS %[1]s.p; CREATE PROCEDURE %[1]s.p() BEGIN SELECT %[2]d; SET @y = %[2]d; END`

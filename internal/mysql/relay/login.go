@@ -10,6 +10,7 @@ import (
 	"os"
 	"slices"
 	"strconv"
+	"sync"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
@@ -32,7 +33,9 @@ type account struct {
 // logIn lets the server decide, and passes its answer on.
 func (s *session) logIn(ctx context.Context) error {
 	began, timeout := time.Now(), s.relay.config.AdmitTimeout()
+	stop := s.watchClient()
 	err := s.connect(ctx, timeout, func(*server) error { return nil })
+	stop()
 	if s.relay.noteWait(began); errors.Is(err, CauseNoTarget) {
 		err = refusal(errorShutdown, "No server has accepted the connection within %s; see the status of the cluster", timeout)
 	}
@@ -49,6 +52,21 @@ func (s *session) logIn(ctx context.Context) error {
 		}
 		return s.authenticate(hello, hello.Encode())
 	})
+}
+
+// watchClient ends the session if its client gives up. All those that have would otherwise connect to the next primary
+// at once, and use up its connections.
+func (s *session) watchClient() (stop func()) {
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		if err := s.client.Await(); err != nil && !errors.Is(err, os.ErrDeadlineExceeded) {
+			s.end(err)
+		}
+	})
+	return func() {
+		limit(s.client, -1)
+		watching.Wait()
+	}
 }
 
 func (s *session) whileLoggingIn(work func() error) error {
@@ -254,7 +272,7 @@ func (s *session) logInAgain(ctx context.Context, b *server) error {
 	}
 	auth := protocol.Authentication{Password: string(s.account.password), Nonce: b.greeting.Nonce, Encrypted: s.isEncrypted(), OldPlugins: true}
 	_, err := auth.LogIn(hello, b.Send, b.receive)
-	if errors.Is(err, protocol.ErrPlugin) || isLasting(err) {
+	if errors.Is(err, protocol.ErrPlugin) || isLasting(err) && !isFull(err) {
 		return CauseLogin
 	}
 	return err

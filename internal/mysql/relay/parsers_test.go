@@ -11,15 +11,21 @@ import (
 
 func TestHintsOfStatements(t *testing.T) {
 	for text, want := range map[string]hints{
-		"select Found_Rows ()":                       beginsWithSelect | readsFoundRows,
-		"DO ROW_COUNT/**/()":                         readsPrevious,
-		"UPDATE t SET row_count = 1, errors = 2":     0,
-		"INSERT t (connection_id, a) VALUES (1, 2)":  0,
-		"SET @id = CONNECTION_ID()":                  readsConnectionID,
-		"SHOW COUNT(*) WARNINGS":                     saysShow | readsPrevious,
-		"DO @@SESSION.warning_count":                 readsPrevious,
+		"select Found_Rows ()":                      beginsWithSelect | readsFoundRows,
+		"DO ROW_COUNT/**/()":                        readsPrevious,
+		"UPDATE t SET row_count = 1, errors = 2":    0,
+		"INSERT t (connection_id, a) VALUES (1, 2)": 0,
+		"SET @id = CONNECTION_ID()":                 saysSet | readsConnectionID,
+		"SHOW COUNT(*) WARNINGS":                    saysShow | readsPrevious,
+		"DO @@SESSION.warning_count":                namesVariable | readsPrevious,
+		"DO @@pseudo_thread_id":                     namesVariable | readsConnectionID,
+		"UPDATE t SET error_count = 1, sql_mode = 'we use and show no errors or diagnostics'": 0,
+		"/* a; b */ GET CURRENT DIAGNOSTICS @n = NUMBER":                                      saysShow | readsPrevious,
+		"-- a\n# b\nUSE c":                           saysUse,
+		"DO 1 -\n2, 'a@b@c'\nuse":                    0,
+		"SET NAMES latin1":                           saysSet | changesParsing,
 		"DO connection_id_of(1), my_warning_count":   0,
-		"/*!50000USE a*/; SET rand_seed1 = 1; KILL1": saysUse | seedsRandom | saysKill,
+		"/*!50000USE a*/; SET rand_seed1 = 1; KILL1": saysUse | saysSet | seedsRandom | saysKill,
 	} {
 		if got := hintsOf([]byte(text)); got != want {
 			t.Errorf("%s has the hints %08b, want %08b", text, got, want)

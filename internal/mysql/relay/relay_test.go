@@ -38,6 +38,8 @@ func TestRelay(t *testing.T) {
 		"a lock is waited for":                             gracePeriod,
 		"a transaction that outlasts a drain is counted":   outlastsDrain,
 		"a stop closes sessions between transactions":      stopsBetweenTransactions,
+		"a held connection ends with its client":           abandonedConnections,
+		"a parked session waits for a free connection":     waitsForAConnection,
 		"an aborted drain returns the sessions":            abortedDrain,
 		"a failure during a move closes the session":       failureDuringMove,
 		"a session keeps the settings of its first server": keepsSettings,
@@ -100,6 +102,39 @@ func loginLimits(t *testing.T, s *legacy.Server) {
 	r.SetTargets()
 	_, err = dial(t.Context(), r.front)
 	expectError(t, err, errorShutdown)
+}
+
+func abandonedConnections(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	r := startRouter(t, s)
+	r.SetTargets()
+	socket, _, err := r.front.Dial(t.Context())
+	must(t, err)
+	eventually(t, "the connection is held", func() bool { return r.Sessions() == 1 })
+	must(t, socket.Close())
+	eventually(t, "the session has ended", func() bool { return r.Sessions() == 0 })
+	if len(r.closed) > 0 {
+		t.Errorf("it is counted as %s", <-r.closed)
+	}
+}
+
+// waitsForAConnection: another client has taken the only one that the account may have.
+func waitsForAConnection(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	r := startRouter(t, s)
+	eventually(t, "earlier sessions have ended", func() bool {
+		return s.Value(t, "SELECT COUNT(*) FROM performance_schema.threads WHERE PROCESSLIST_USER = 'app'") == "0"
+	})
+	c := r.front.logIn(t, basic)
+	r.drain(t.Context())
+	s.Exec(t, "ALTER USER app WITH MAX_USER_CONNECTIONS 1")
+	defer s.Exec(t, "ALTER USER app WITH MAX_USER_CONNECTIONS 0")
+	const aborted = "SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Aborted_connects'"
+	other, before := r.current.logIn(t, basic), s.Value(t, aborted)
+	r.SetTargets(r.next)
+	eventually(t, "the server has refused the session", func() bool { return s.Value(t, aborted) != before })
+	other.close()
+	c.expect("SELECT 1", "[1]")
 }
 
 func changeUser(t *testing.T, s *legacy.Server) {
@@ -260,9 +295,18 @@ func causes(t *testing.T, s *legacy.Server) {
 		{CauseUserVariable, query("SET @`é` = 1"), ""},
 		{CauseConnectionID, query("SELECT CONNECTION_ID()"), ""},
 		{CauseRandomSeed, query("SET rand_seed1 = 1"), ""},
-		{CausePreviousResults, query("UPDATE held SET n = n + 2"), "\x03SELECT '" + strings.Repeat("x", 3*protocol.HeadSize) + "', ROW_COUNT()"},
-		{CausePreviousResults, query("DO 1 / 0"), "\x03SHOW WARNINGS"},
+		{CausePreviousResults, query("UPDATE held SET n = n + 2"), "\x03\x00\x01SELECT '" + strings.Repeat("x", 3*protocol.HeadSize) + "', ROW_COUNT()"},
+		{CausePreviousResults, query("DO 1 / 0"), "\x03\x00\x01SHOW WARNINGS"},
 		{CauseStatement, func(c client) { prepare(c, "SELECT * FROM dropped"); c.exec("DROP TABLE dropped") }, "\x17\x01\x00\x00\x00\x00\x01\x00\x00\x00"},
+		{CauseStatement, func(c client) { prepare(c, "SELECT '1' || '2'"); c.exec("SET sql_mode = 'PIPES_AS_CONCAT'") }, ""},
+		{CauseStatement, func(c client) {
+			for id := range byte(2 * maxStatementText / maxTypes) {
+				prepare(c, "DO 1")
+				named := protocol.AppendText([]byte{id + 1, 0, 0, 0, 8, 1, 0, 0, 0, 1, 1, 1, 6, 0}, strings.Repeat("n", maxTypes-100))
+				_, err := c.call(protocol.CommandExecute, named)
+				must(t, err)
+			}
+		}, ""},
 		{CauseCursor, func(c client) {
 			prepare(c, "SELECT * FROM held")
 			_, err := c.call(protocol.CommandExecute, []byte("\x01\x00\x00\x00\x01\x01\x00\x00\x00"))
@@ -271,7 +315,7 @@ func causes(t *testing.T, s *legacy.Server) {
 		{CauseLogin, func(client) { s.Exec(t, "ALTER USER app ACCOUNT LOCK") }, ""},
 	} {
 		r := startRouter(t, s)
-		c := r.front.logIn(t, basic)
+		c := r.front.logIn(t, basic|protocol.QueryAttributes)
 		test.before(c)
 		if r.switchOver(); test.next != "" {
 			_, err := c.call(test.next[0], []byte(test.next[1:]))
@@ -365,6 +409,7 @@ func keepsSettings(t *testing.T, s *legacy.Server) {
 	r := startRouter(t, s)
 	c := r.front.logIn(t, basic)
 	c.exec("SET div_precision_increment = 4") // the default
+	s.Exec(t, "SET GLOBAL max_allowed_packet = 1000 * 1024 * 1024")
 	r.current.beforeInspect = sync.OnceFunc(func() { s.Exec(t, "SET GLOBAL div_precision_increment = 2") })
 	r.switchOver()
 	c.expect("SELECT 1 / 3", "[0.3333]")

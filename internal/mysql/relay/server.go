@@ -86,7 +86,7 @@ func (s *session) connect(ctx context.Context, timeout time.Duration, use func(*
 			}
 			b.close()
 		}
-		if s.relay.release(s); isLasting(err) {
+		if s.relay.release(s); isLasting(err) && (s.parked == nil || !isFull(err)) {
 			return err
 		} else if !backoff.Sleep(holding, redialInterval) {
 			return cmp.Or[error](ctx.Err(), CauseNoTarget)
@@ -101,6 +101,12 @@ func isLasting(err error) bool {
 	}
 	_, is := errors.AsType[Cause](err)
 	return is
+}
+
+// isFull is true for a limit of connections. New clients may have taken a parked session's place for a moment.
+func isFull(err error) bool {
+	answer, _ := errors.AsType[protocol.ServerError](err)
+	return answer.Number == errorTooManyConnections || answer.Number == errorTooManyOfUser || answer.Number == errorUserLimit
 }
 
 // receive returns a packet that is not empty, or the error that it holds.
@@ -171,11 +177,13 @@ func values(row []byte) (list [][]byte) {
 }
 
 // queryArgument returns what follows the first byte of COM_QUERY.
-func (b *server) queryArgument(statement string) []byte {
+func (b *server) queryArgument(statement string) []byte { return []byte(b.queryPrefix() + statement) }
+
+func (b *server) queryPrefix() string {
 	if b.capabilities.Has(protocol.QueryAttributes) {
-		statement = noAttributes + statement
+		return noAttributes
 	}
-	return []byte(statement)
+	return ""
 }
 
 // noAttributes begins a query if the client could send attributes: none, in one set.

@@ -3,6 +3,7 @@
 package relay
 
 import (
+	"bytes"
 	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/lexer"
@@ -36,7 +37,7 @@ type database struct {
 type statement struct {
 	// serverID is 0 if the current server has refused it.
 	serverID uint32
-	// text is nil if it was too long to keep.
+	// text is nil if it was too long to keep, or would now mean something else.
 	text []byte
 	// database is the default one for all executions.
 	database   *database
@@ -95,8 +96,29 @@ func (s *state) applyHints(x *exchange) {
 	if x.hints&beginsWithSelect != 0 && x.reply.hasRows && !x.reply.failed && x.reply.status&cursorExists == 0 {
 		s.stale &^= readsFoundRows
 	}
+	if x.hints&changesParsing != 0 {
+		for _, st := range s.statements {
+			s.forget(st)
+		}
+	}
 	if x.hints&saysUse != 0 {
 		s.applyUse(x)
+	}
+}
+
+// forget frees what is needed to prepare a statement again. Its session cannot move until it is closed.
+func (s *state) forget(st *statement) {
+	s.textSize -= len(st.text) + len(st.types)
+	st.text, st.types = nil, nil
+}
+
+func (s *state) keepTypes(st *statement, types []byte) {
+	if st.lacksTypes = false; bytes.Equal(st.types, types) {
+		return
+	}
+	s.textSize += len(types) - len(st.types)
+	if st.types = bytes.Clone(types); st.text == nil || s.textSize > maxStatementText {
+		s.forget(st)
 	}
 }
 
@@ -137,7 +159,7 @@ func (s *state) applyToStatement(x *exchange) {
 	switch st := x.statement; x.command {
 	case protocol.CommandClose:
 		delete(s.statements, x.statementID)
-		s.textSize -= len(st.text)
+		s.forget(st)
 	case protocol.CommandLongData:
 		st.hasPieces = true
 	case protocol.CommandFetch:

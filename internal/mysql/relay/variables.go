@@ -27,10 +27,11 @@ func newVariables(global map[string]string) *variables {
 	return v
 }
 
-// isNotCopied is true for variables that describe the connection or a statement, or follow from other state.
+// isNotCopied is true for variables that describe the connection or a statement, follow from other state, or are limits
+// that a session cannot set.
 func isNotCopied(name string) bool {
 	return slices.Contains(strings.Fields(`pseudo_thread_id statement_id timestamp warning_count error_count identity
-		character_set_database collation_database`), name)
+		character_set_database collation_database max_allowed_packet net_buffer_length max_user_connections`), name)
 }
 
 // changed takes the result of array, and returns the values that are not the global ones.

@@ -4,7 +4,7 @@ package relay
 
 // hints are what the words of a statement suggest. Literals and comments count as words, so a hint can be false, but is
 // never missing.
-type hints uint8
+type hints uint16
 
 const (
 	// readsPrevious is ROW_COUNT() or the warnings of the previous statement, and readsFoundRows is FOUND_ROWS().
@@ -14,12 +14,17 @@ const (
 	seedsRandom
 	saysUse
 	saysKill
+	// saysShow includes GET DIAGNOSTICS.
 	saysShow
+	saysSet
+	// namesVariable is @@, and changesParsing a setting on which the meaning of a statement's text depends.
+	namesVariable
+	changesParsing
 	beginsWithSelect
 )
 
-// longestWord is that of CONNECTION_ID and WARNING_COUNT.
-const longestWord = 13
+// longestWord is that of character_set_connection.
+const longestWord = 24
 
 // words finds hints in a text that arrives in pieces.
 type words struct {
@@ -30,6 +35,11 @@ type words struct {
 	count  int
 	// function is a hint if a parenthesis follows.
 	function hints
+	// inStatement is false where the next word may begin one. With query attributes before the text, any word may.
+	inStatement, hasAttributes bool
+	// hasLineComment is true once a statement may have begun with one. last is the previous byte, or 0 for a letter.
+	hasLineComment bool
+	last           byte
 }
 
 func (w *words) scan(text []byte) {
@@ -46,11 +56,32 @@ func (w *words) scan(text []byte) {
 		}
 		if w.length > 0 {
 			w.endWord()
+			w.last = 0
 		}
 		if w.function != 0 {
 			w.follow(b)
 		}
+		w.separate(b)
 	}
+}
+
+// separate takes a byte between words.
+func (w *words) separate(b byte) {
+	switch b {
+	case ';':
+		w.inStatement = false
+	case '/':
+		w.inStatement = w.inStatement && w.last != '*'
+	case '#', '-':
+		w.hasLineComment = w.hasLineComment || !w.inStatement
+	case '\n':
+		w.inStatement = w.inStatement && !w.hasLineComment
+	case '@':
+		if w.last == '@' {
+			w.found |= namesVariable
+		}
+	}
+	w.last = b
 }
 
 // follow takes a byte after the name of a function. A comment may hide the parenthesis.
@@ -71,27 +102,50 @@ func (w *words) end() hints {
 
 func (w *words) endWord() {
 	word := w.word[:w.length]
-	w.length, w.function, w.count = 0, functionHint(word), w.count+1
+	if w.count++; !w.inStatement || w.hasAttributes {
+		w.found |= w.firstHint(word)
+	}
+	w.length, w.function, w.inStatement = 0, functionHint(word), true
+	if w.found&(saysShow|saysSet|namesVariable) != 0 {
+		w.found |= w.variableHint(word)
+	}
+}
+
+func (w *words) firstHint(word []byte) hints {
 	switch string(word) {
-	case "warning_count", "error_count", "diagnostics":
-		w.found |= readsPrevious
-	case "warnings", "errors":
-		if w.found&saysShow != 0 {
-			w.found |= readsPrevious
-		}
 	case "select":
 		if w.count == 1 {
-			w.found |= beginsWithSelect
+			return beginsWithSelect
 		}
-	case "rand_seed":
-		w.found |= seedsRandom
 	case "use":
-		w.found |= saysUse
+		return saysUse
 	case "kill":
-		w.found |= saysKill
-	case "show":
-		w.found |= saysShow
+		return saysKill
+	case "show", "get":
+		return saysShow
+	case "set":
+		return saysSet
 	}
+	return 0
+}
+
+// variableHint is for words that are often the names of columns in other statements.
+func (w *words) variableHint(word []byte) hints {
+	switch string(word) {
+	case "warning_count", "error_count", "diagnostics", "warnings", "errors":
+		if w.found&(saysShow|namesVariable) != 0 {
+			return readsPrevious
+		}
+	case "pseudo_thread_id":
+		return readsConnectionID
+	case "rand_seed":
+		return seedsRandom
+	case "sql_mode", "names", "char", "character", "charset", "character_set_client", "character_set_connection", "collation_connection":
+		if w.found&saysSet != 0 {
+			return changesParsing
+		}
+	}
+	return 0
 }
 
 func functionHint(word []byte) hints {
@@ -100,7 +154,7 @@ func functionHint(word []byte) hints {
 		return readsPrevious
 	case "found_rows":
 		return readsFoundRows
-	case "connection_id":
+	case "connection_id", "ps_current_thread_id":
 		return readsConnectionID
 	}
 	return 0
