@@ -42,21 +42,18 @@ func (s *instances) beginMove(ctx context.Context, p *peer, id uint64) *move {
 	ctx, stop := context.WithCancel(ctx)
 	preparing, hold := context.WithCancel(ctx)
 	var prepared, settled sync.WaitGroup
-	drain := func(r *relay.Relay, from *peer, between func(), step *sync.WaitGroup) {
+	begin := func(step *sync.WaitGroup) (end func()) {
 		step.Add(1)
-		done := sync.OnceFunc(step.Done)
-		go func() {
-			defer done()
-			r.Drain(ctx, from, relay.Stages{Prepared: between, Settled: done})
-		}()
+		return step.Done
 	}
 	for _, r := range []*relay.Relay{s.writes, s.reads} {
-		prepared.Add(1)
-		drain(r, p, func() { prepared.Done(); <-preparing.Done() }, &settled)
+		go r.Drain(ctx, p, relay.Stages{Prepared: begin(&prepared), Hold: preparing.Done(), Settled: begin(&settled)})
 	}
+	atOnce := make(chan struct{})
+	close(atOnce)
 	for _, next := range s.peers {
 		if next.name == p.route.GetPrimary() && next.name != p.name && p.route.GetWrites() != wire.Verdict_VERDICT_DOWN {
-			drain(s.reads, next, func() {}, &prepared)
+			go s.reads.Drain(ctx, next, relay.Stages{Prepared: func() {}, Hold: atOnce, Settled: begin(&prepared)})
 		}
 	}
 	go func() {

@@ -23,7 +23,6 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
-	"github.com/keelson-dev/mysql-operator/test/framework"
 	"github.com/keelson-dev/mysql-operator/test/load/ledger"
 )
 
@@ -32,7 +31,7 @@ import (
 func TestRouterSessions(t *testing.T) {
 	const active = 16
 	k := keelson{cluster(t, namespace(t), "routed", 3, func(s *mysqlv1.MySQLClusterSpec) {
-		s.Router = framework.Router()
+		s.Router = &mysqlv1.RouterSpec{}
 		s.Resources.Limits[corev1.ResourceMemory] = resource.MustParse("4Gi")
 		s.MySQL.Config = map[string]string{"max_connections": "2200"}
 	})}

@@ -15,7 +15,7 @@ const (
 	// switchoverTimeout is the default of Spec.SwitchoverTimeout: how long clients are blocked while commits finish.
 	switchoverTimeout = 5 * time.Second
 	// maxMoving is more than an instance waits for the routers.
-	maxMoving = 15 * time.Second
+	maxMoving = 35 * time.Second
 )
 
 // A switchover closes the old primary gracefully and waits until the replicas have all its transactions. Until the

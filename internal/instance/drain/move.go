@@ -19,7 +19,7 @@ const (
 	silentAfter = time.Second
 	// prepareTimeout is long, because no client waits in that step. holdTimeout is reached only with thousands of active
 	// sessions: a router waits one second for a transaction.
-	prepareTimeout, holdTimeout = 10 * time.Second, 4 * time.Second
+	prepareTimeout, holdTimeout = 30 * time.Second, 4 * time.Second
 )
 
 // Moves coordinates the router pods that are connected. The zero value is ready to use.

@@ -18,6 +18,8 @@ const (
 	heartbeat = 250 * time.Millisecond
 	// readTimeout limits how long a router takes the connection that it shares with other components.
 	readTimeout = 2 * time.Second
+	// trackingInterval is how long a check of the instrumentation holds. It takes longer than the inspection itself.
+	trackingInterval = time.Second
 )
 
 // Guide implements wire.RoutingServer.
@@ -77,6 +79,12 @@ func read[T any](ctx context.Context, s *service, from func(context.Context, ses
 // InspectSessions implements wire.RoutingServer.
 func (s *service) InspectSessions(ctx context.Context, request *wire.InspectSessionsRequest) (*wire.InspectSessionsReply, error) {
 	return read(ctx, s, func(ctx context.Context, r sessions.Reader) (*wire.InspectSessionsReply, error) {
+		if at := s.tracked.Load(); at == nil || time.Since(*at) > trackingInterval {
+			if err := r.CheckTracking(ctx); err != nil {
+				return nil, err
+			}
+			s.tracked.Store(new(time.Now()))
+		}
 		states, err := r.Inspect(ctx, request.GetIds())
 		reply := &wire.InspectSessionsReply{States: map[uint32]*wire.SessionState{}}
 		for id, state := range states {

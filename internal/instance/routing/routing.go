@@ -11,6 +11,7 @@ import (
 	"os"
 	"path/filepath"
 	"sync/atomic"
+	"time"
 
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/status"
@@ -53,6 +54,8 @@ type service struct {
 	path, answer string
 	moves        *drain.Moves
 	db           func() *sql.DB
+	// tracked is when the instrumentation was last found to be enough.
+	tracked atomic.Pointer[time.Time]
 	// env is nil until Run has been called.
 	env atomic.Pointer[component.Env]
 }

@@ -21,16 +21,20 @@ const (
 	shortIdle    = 20 * time.Millisecond
 	pollInterval = 2 * time.Millisecond
 	// parkers share the calls of Inspect. attachers are few, so that they leave the new server to the active sessions.
-	parkers, attachers = 64, 2
+	parkers, attachers = 128, 2
+	// readers are few too, because mysqld serializes the reading of system variables, and many threads slow that down.
+	readers = 4
+	// attachDelay lets the active sessions reach the new server before those that have long been idle.
+	attachDelay = 2 * time.Second
 	// moveTimeout limits the reading of one session's state, and its restoration.
 	moveTimeout = 10 * time.Second
 )
 
 // drain is one call of Drain.
 type drain struct {
-	from               Instance
-	grace              time.Duration
-	parking, attaching chan struct{}
+	from                         Instance
+	grace                        time.Duration
+	parking, querying, attaching chan struct{}
 	// ended is closed when Drain returns.
 	ended chan struct{}
 	// holding is when the instance ceased to be a target.
@@ -53,9 +57,10 @@ type inspection struct {
 
 // Stages lets the caller coordinate a drain with those of other relays.
 type Stages struct {
-	// Prepared is called once the idle sessions are parked, so that their number does not delay the others. It returns
-	// when the instance is no longer a target, or the context is canceled.
+	// Prepared is called once the idle sessions are parked, so that their number does not delay the others.
 	Prepared func()
+	// Hold is closed when the instance is no longer a target. The other sessions leave then, prepared or not.
+	Hold <-chan struct{}
 	// Settled is called once no session is worth waiting for. Those that are left can still move.
 	Settled func()
 }
@@ -65,21 +70,39 @@ type Stages struct {
 func (r *Relay) Drain(ctx context.Context, from Instance, stages Stages) {
 	d := &drain{
 		from: from, grace: r.config.GracePeriod, parking: make(chan struct{}, parkers), attaching: make(chan struct{}, attachers),
-		ended: make(chan struct{}), variables: map[Instance]func() (*variables, error){},
+		querying: make(chan struct{}, readers), ended: make(chan struct{}), variables: map[Instance]func() (*variables, error){},
 	}
 	defer close(d.ended)
-	d.parkIdle(ctx, r.sessionsOf(from), longIdle)
-	for len(d.parking) > 0 && backoff.Sleep(ctx, pollInterval) {
-	}
+	d.prepare(ctx, r.sessionsOf(from), stages.Hold)
 	stages.Prepared()
+	await(ctx, stages.Hold)
 	d.holding.set()
-	for settle := sync.OnceFunc(stages.Settled); ctx.Err() == nil; backoff.Sleep(ctx, pollInterval) {
+	settle := sync.OnceFunc(stages.Settled)
+	defer settle()
+	for ; ctx.Err() == nil; backoff.Sleep(ctx, pollInterval) {
 		left := r.sessionsOf(from)
 		if d.ask(ctx, left) {
 			settle()
 		}
 		if len(left) == 0 {
 			return
+		}
+	}
+}
+
+func (d *drain) prepare(ctx context.Context, list []*session, hold <-chan struct{}) {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	go func() {
+		await(ctx, hold)
+		cancel()
+	}()
+	if len(list) > 0 {
+		_, _ = d.variablesOf(ctx, d.from) // this only saves time later
+	}
+	for batch := range slices.Chunk(list, parkers) { // one by one, each would get its own call of Inspect
+		d.parkIdle(ctx, batch, longIdle)
+		for len(d.parking) > 0 && backoff.Sleep(ctx, pollInterval) {
 		}
 	}
 }
@@ -108,6 +131,9 @@ func (d *drain) isOverdue(s *session) bool {
 // parkIdle begins to park the sessions that have had no command for some time.
 func (d *drain) parkIdle(ctx context.Context, list []*session, idle time.Duration) {
 	for _, s := range list {
+		if ctx.Err() != nil {
+			return
+		}
 		select {
 		case d.parking <- struct{}{}:
 		case <-ctx.Done():
@@ -134,8 +160,8 @@ func (d *drain) isDue(s *session, idle time.Duration) bool {
 
 // move takes a locked session.
 func (d *drain) move(ctx context.Context, s *session) {
-	err := s.park(ctx, d)
-	if <-d.parking; s.finish(err) || !await(ctx, d.ended) {
+	isIdle, err := s.active.since() >= longIdle, s.park(ctx, d)
+	if <-d.parking; s.finish(err) || !await(ctx, d.ended) || isIdle && !backoff.Sleep(ctx, attachDelay) {
 		return
 	}
 	d.attaching <- struct{}{}

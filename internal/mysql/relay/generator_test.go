@@ -26,6 +26,7 @@ var patterns = []string{
 	"SET {NAMES latin1|NAMES utf8mb4 COLLATE utf8mb4_bin|NAMES binary|character_set_results = NULL|character_set_results = utf16|collation_connection = latin1_bin}",
 	"SET {autocommit = 0|autocommit = 1|sql_select_limit = 0|sql_select_limit = DEFAULT|foreign_key_checks = 0|auto_increment_increment = 3|insert_id = 900|timestamp = 1000.5|timestamp = DEFAULT|long_query_time = 0.25|optimizer_switch = 'mrr=off'|max_error_count = 0|sql_safe_updates = 1}",
 	"SET {|SESSION} TRANSACTION {ISOLATION LEVEL READ COMMITTED|ISOLATION LEVEL SERIALIZABLE|READ ONLY|READ WRITE}",
+	"{SET @@transaction_isolation = 'READ-COMMITTED'|SET @@transaction_read_only = 1|SET transaction_read_only = 0}",
 	"SELECT @@sql_mode, @@time_zone, @@collation_connection, @@character_set_client, @@autocommit, @@transaction_isolation, @@long_query_time, @@optimizer_switch LIMIT 1",
 	"SELECT 1 / 3, MONTHNAME('2020-03-01'), FROM_UNIXTIME(0), @@timestamp < 2000, DATABASE(), CURRENT_ROLE(), LAST_INSERT_ID(), \"quoted\"",
 	"{BEGIN|COMMIT|COMMIT|ROLLBACK}",
@@ -250,7 +251,7 @@ func (r *router) beginBriefDrain() (finish func()) {
 	r.SetTargets(r.next)
 	from, done := r.current, make(chan error, 1)
 	go func() {
-		r.Drain(ctx, from, Stages{Prepared: func() {}, Settled: func() {}})
+		r.Drain(ctx, from, holdingAfter(func() {}, func() {}))
 		done <- ctx.Err()
 	}()
 	r.awaitAsked(from)

@@ -78,6 +78,9 @@ func (i *instance) Inspect(ctx context.Context, ids []uint32) (map[uint32]*sessi
 	if i.beforeInspect != nil {
 		i.beforeInspect()
 	}
+	if err := i.CheckTracking(ctx); err != nil {
+		return nil, err
+	}
 	return i.Reader.Inspect(ctx, ids)
 }
 
@@ -134,7 +137,12 @@ func serveOn(t *testing.T, listener net.Listener, edits ...func(*Config)) *route
 }
 
 func (r *router) drain(ctx context.Context) {
-	r.Drain(ctx, r.current, Stages{Prepared: func() { r.SetTargets() }, Settled: func() {}})
+	r.Drain(ctx, r.current, holdingAfter(func() { r.SetTargets() }, func() {}))
+}
+
+func holdingAfter(prepared, settled func()) Stages {
+	hold := make(chan struct{})
+	return Stages{Prepared: func() { prepared(); close(hold) }, Hold: hold, Settled: settled}
 }
 
 // switchOver moves all sessions, and returns when the next instance is the target.

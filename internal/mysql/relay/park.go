@@ -47,10 +47,11 @@ func (s *session) park(ctx context.Context, d *drain) error {
 		return cause
 	}
 	s.pause()
-	limit(s.server.Stream, moveTimeout)
 	parked := &snapshot{drain: d, settings: settings{variables: known}}
-	if err := parked.read(ctx, s.server, userVariables); err != nil {
+	if err := parked.read(s.server, userVariables); err != nil {
 		return err
+	} else if s.state.seen&setsTransaction != 0 && parked.readNextTransaction(ctx, s.server) != nil {
+		return CauseUnknown
 	}
 	if !s.state.database.isKnown {
 		*s.state.database = database{parked.database, true}
@@ -80,8 +81,11 @@ func (s *session) check(ctx context.Context, d *drain) (userVariables []string, 
 
 // read returns a Cause. Results in a character set that does not extend ASCII show the hidden one of a numeric
 // variable.
-func (p *snapshot) read(ctx context.Context, b *server, userVariables []string) error {
-	if p.readPrevious(b) != nil || p.readRest(b, userVariables) != nil || p.readNextTransaction(ctx, b) != nil {
+func (p *snapshot) read(b *server, userVariables []string) error {
+	p.drain.querying <- struct{}{}
+	defer func() { <-p.drain.querying }()
+	limit(b.Stream, moveTimeout)
+	if p.readPrevious(b) != nil || p.readRest(b, userVariables) != nil {
 		return CauseUnknown
 	}
 	if len(userVariables) > 0 && slices.Contains([]string{`"ucs2"`, `"utf16"`, `"utf16le"`, `"utf32"`}, p.settings.value("character_set_results")) {

@@ -23,6 +23,7 @@ func TestHintsOfStatements(t *testing.T) {
 		"/* a; b */ GET CURRENT DIAGNOSTICS @n = NUMBER":                                      saysShow | readsPrevious,
 		"-- a\n# b\nUSE c":                           saysUse,
 		"DO 1 -\n2, 'a@b@c'\nuse":                    0,
+		"SET @@transaction_read_only = 1":            saysSet | namesVariable | setsTransaction,
 		"SET NAMES latin1":                           saysSet | changesParsing,
 		"DO connection_id_of(1), my_warning_count":   0,
 		"/*!50000USE a*/; SET rand_seed1 = 1; KILL1": saysUse | saysSet | seedsRandom | saysKill,

@@ -365,9 +365,9 @@ func outlastsDrain(t *testing.T, s *legacy.Server) {
 	r := startRouter(t, s)
 	c := r.front.logIn(t, basic)
 	c.exec("BEGIN")
-	r.Drain(t.Context(), r.current, Stages{Prepared: func() { r.SetTargets() }, Settled: func() {
+	r.Drain(t.Context(), r.current, holdingAfter(func() { r.SetTargets() }, func() {
 		s.Exec(t, fmt.Sprint("KILL ", r.serverIDOn(r.current, c.greeting.ID)))
-	}})
+	}))
 	r.expectClosed(CauseDeadline)
 }
 
@@ -389,6 +389,7 @@ func failureDuringMove(t *testing.T, s *legacy.Server) {
 	t.Helper()
 	r := startRouter(t, s)
 	c := r.front.logIn(t, basic)
+	c.exec("SET TRANSACTION READ ONLY")
 	id, calls := r.serverIDOn(r.current, c.greeting.ID), 0
 	r.current.beforeInspect = func() {
 		if calls++; calls == 2 { // the state has been read

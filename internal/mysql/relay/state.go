@@ -108,8 +108,9 @@ func (s *state) applyHints(x *exchange) {
 
 // forget frees what is needed to prepare a statement again. Its session cannot move until it is closed.
 func (s *state) forget(st *statement) {
-	s.textSize -= len(st.text) + len(st.types)
-	st.text, st.types = nil, nil
+	if s.textSize, st.text = s.textSize-len(st.text), nil; !st.lacksTypes {
+		s.textSize, st.types = s.textSize-len(st.types), nil
+	}
 }
 
 func (s *state) keepTypes(st *statement, types []byte) {
@@ -159,6 +160,7 @@ func (s *state) applyToStatement(x *exchange) {
 	switch st := x.statement; x.command {
 	case protocol.CommandClose:
 		delete(s.statements, x.statementID)
+		st.lacksTypes = false
 		s.forget(st)
 	case protocol.CommandLongData:
 		st.hasPieces = true

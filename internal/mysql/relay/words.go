@@ -20,6 +20,8 @@ const (
 	// namesVariable is @@, and changesParsing a setting on which the meaning of a statement's text depends.
 	namesVariable
 	changesParsing
+	// setsTransaction may set the characteristics of the next transaction.
+	setsTransaction
 	beginsWithSelect
 )
 
@@ -125,6 +127,8 @@ func (w *words) firstHint(word []byte) hints {
 		return saysShow
 	case "set":
 		return saysSet
+	case "call", "execute":
+		return setsTransaction
 	}
 	return 0
 }
@@ -136,6 +140,8 @@ func (w *words) variableHint(word []byte) hints {
 		if w.found&(saysShow|namesVariable) != 0 {
 			return readsPrevious
 		}
+	case "transaction", "transaction_isolation", "transaction_read_only":
+		return setsTransaction
 	case "pseudo_thread_id":
 		return readsConnectionID
 	case "rand_seed":

@@ -42,14 +42,19 @@ const tracked = `SELECT NOT EXISTS (SELECT 1 FROM performance_schema.setup_consu
 // Reader reads a server with an account that has PROCESS, and SELECT on performance_schema.
 type Reader struct{ DB *sql.DB }
 
-// Inspect returns the states by connection ID. It omits a session that has ended or is not instrumented.
-func (r Reader) Inspect(ctx context.Context, ids []uint32) (map[uint32]*State, error) {
+// CheckTracking returns ErrUntracked if the results of Inspect must not be used.
+func (r Reader) CheckTracking(ctx context.Context) error {
 	var isTracked bool
 	if err := r.DB.QueryRowContext(ctx, tracked).Scan(&isTracked); err != nil {
-		return nil, fmt.Errorf("check the instrumentation: %w", err)
+		return fmt.Errorf("check the instrumentation: %w", err)
 	} else if !isTracked {
-		return nil, ErrUntracked
+		return ErrUntracked
 	}
+	return nil
+}
+
+// Inspect returns the states by connection ID. It omits a session that has ended or is not instrumented.
+func (r Reader) Inspect(ctx context.Context, ids []uint32) (map[uint32]*State, error) {
 	states, threads := map[uint32]*State{}, map[uint64]*State{}
 	var id uint32
 	var thread uint64
