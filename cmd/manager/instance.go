@@ -22,6 +22,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/catchup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/consumers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/longwrite"
@@ -90,6 +91,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		binloghold.New(paths),
 		catchup.New(throttling.DB),
 		collector.New(paths),
+		consumers.New(consumers.Config{Address: ":" + strconv.Itoa(naming.PortBinlog), MySQLPort: naming.PortMySQL, DB: throttling.DB}),
 		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
 		longwrite.New(throttling.DB),

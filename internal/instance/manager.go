@@ -322,7 +322,7 @@ func (m *Manager) Run(ctx context.Context) error {
 		defer func() { _ = observer.Close() }() // the components have stopped
 		m.cfg.Components.Run(services, m.cfg.Paths, component.Env{
 			Latest: m.hub.Latest, Ask: observer.AskRaw, Peer: observer.Conn, Report: m.hub.Report, Log: m.log,
-			Addresses: m.hosts.Addresses, UserCertificate: func() []byte { return m.certs.Status().Served },
+			Addresses: m.hosts.Addresses, UserCertificate: func() []byte { return m.certs.Status().Served }, Certificate: m.certs.Presented,
 		})
 	})
 	next := time.NewTimer(passInterval)

@@ -132,7 +132,9 @@ func InstanceRequest(namespace, cluster, instance string) Request {
 // Request returns the request for an instance: its identity, and the DNS names of the instance and the cluster's
 // Services, inside and outside the namespace. The order of the extra names does not change the request.
 func (n ServerNames) Request(namespace, cluster, instance string) Request {
-	services := []string{naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster), naming.Router(cluster)}
+	services := []string{
+		naming.ServiceRW(cluster), naming.ServiceRO(cluster), naming.ServiceR(cluster), naming.Router(cluster), naming.ServiceBinlog(cluster),
+	}
 	return Request{
 		Identity: Identity{Namespace: namespace, Cluster: cluster, Role: naming.IdentityInstance, Instance: instance},
 		DNSNames: n.extend(n.qualified(naming.InstanceHost(namespace, cluster, instance)), namespace, services...),

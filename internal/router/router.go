@@ -49,11 +49,9 @@ type Listeners struct{ Writes, Reads, Probes, Metrics net.Listener }
 func Run(ctx context.Context, c Config, l Listeners) error {
 	s := &instances{Config: c, certificates: &certificates{dir: c.TLSDir}, peers: map[string]*peer{}}
 	metrics, places := routermetrics.New(c.MaxSessions), make(chan struct{}, c.MaxSessions)
-	var errs [3]error
-	errs[0] = s.certificates.load()
-	s.writes, errs[1] = s.newRelay("writes", metrics, places, func() time.Duration { return holdTimeout })
-	s.reads, errs[2] = s.newRelay("reads", metrics, places, s.readsTimeout)
-	if err := errors.Join(errs[:]...); err != nil {
+	s.writes = s.newRelay("writes", metrics, places, func() time.Duration { return holdTimeout })
+	s.reads = s.newRelay("reads", metrics, places, s.readsTimeout)
+	if err := s.certificates.load(); err != nil {
 		return err
 	}
 	working, end := context.WithCancel(context.WithoutCancel(ctx))
@@ -78,13 +76,13 @@ func Run(ctx context.Context, c Config, l Listeners) error {
 	return nil
 }
 
-func (s *instances) newRelay(name string, metrics *routermetrics.Metrics, places chan struct{}, admit func() time.Duration) (r *relay.Relay, err error) {
+func (s *instances) newRelay(name string, metrics *routermetrics.Metrics, places chan struct{}, admit func() time.Duration) (r *relay.Relay) {
 	port := metrics.Port(name, relay.Causes(), func() int { return r.Sessions() }, func() int { return r.Targets() })
-	r, err = relay.New(relay.Config{
+	r = relay.New(relay.Config{
 		TLS: s.certificates.forClients(), Places: places, HoldTimeout: holdTimeout, LoginTimeout: loginTimeout, AdmitTimeout: admit,
 		GracePeriod: gracePeriod, Moved: port.Moved, Closed: func(c relay.Cause) { port.Closed(string(c)) }, Waited: port.Waited,
 	})
-	return r, err
+	return r
 }
 
 // accept returns when the listener is closed.

@@ -122,12 +122,14 @@ const follow = `touch /tmp/stream; for attempt in $(seq 1000); do
 		sleep 0.2
 	done`
 
+const replicaSQL = `mysql --no-defaults -uroot -S /tmp/socket -NBe "$0"`
+
 // acknowledge starts a mysqld that replicates from the primary with semi-sync on.
 const acknowledge = `set -e; flags="--no-defaults --datadir=/tmp/data --innodb-buffer-pool-size=32M --secure-file-priv=NULL"
 	mysqld $flags --initialize-insecure
 	cat >/tmp/init.sql <<-SQL
 	SET GLOBAL gtid_purged = '$0';
-	CHANGE REPLICATION SOURCE TO SOURCE_HOST = '$(cat /app/host)', SOURCE_USER = 'debezium', SOURCE_PASSWORD = '$(cat /app/password)', SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1;
+	CHANGE REPLICATION SOURCE TO SOURCE_HOST = '$1', SOURCE_USER = 'debezium', SOURCE_PASSWORD = '$(cat /app/password)', SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1;
 	START REPLICA IO_THREAD;
 	SQL
 	mysqld $flags --daemonize --log-error=/tmp/log --pid-file=/tmp/pid --socket=/tmp/socket --skip-networking --mysqlx=OFF --server-id=7002 \
@@ -168,16 +170,30 @@ func TestDeclaredBinlogConsumer(t *testing.T) {
 	streams("before")
 
 	const replicates = "SELECT Repl_slave_priv FROM mysql.user WHERE User = 'debezium'"
-	_, err = cdc.execute(t.Context(), "bash", "-c", acknowledge, executed())
+	_, err = cdc.execute(t.Context(), "bash", "-c", acknowledge, executed(), naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)))
 	must(t, err)
 	awaitSQLObject(t, cdc.user, &cdc.user.Status.SQLObjectStatus, mysqlv1.ReasonReplicationRevoked)
 	onAllInstances(t, c, replicates, "N")
-	_, err = cdc.execute(t.Context(), "mysql", "--no-defaults", "-uroot", "-S", "/tmp/socket", "-e", "STOP REPLICA; SHUTDOWN")
+	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "STOP REPLICA")
 	must(t, err)
 	mergePatch(t, cdc.user, `{"spec":{"maxConnections":10}}`)
 	awaitSQLObject(t, cdc.user, &cdc.user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
 	onAllInstances(t, c, replicates, "Y")
 	streams("again")
+	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "SET GLOBAL rpl_semi_sync_replica_enabled = OFF; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '"+
+		naming.ServiceHost(c.Namespace, naming.ServiceBinlog(c.Name))+"'; START REPLICA IO_THREAD")
+	must(t, err)
+	streams("replicated")
+	eventually(t, time.Minute, func() error {
+		got, err := cdc.execute(t.Context(), "sh", "-c", replicaSQL, "SELECT GTID_SUBSET('"+executed()+"', CONCAT_WS(',', RECEIVED_TRANSACTION_SET, @@gtid_executed)), "+
+			"LAST_ERROR_MESSAGE FROM performance_schema.replication_connection_status")
+		if err == nil && got != "1" {
+			err = fmt.Errorf("the replica has not received everything: %s", got)
+		}
+		return err
+	})
+	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "SHUTDOWN")
+	must(t, err)
 
 	const connected = "SELECT COUNT(*) > 0 FROM performance_schema.threads WHERE PROCESSLIST_USER = 'debezium'"
 	_, err = cdc.execute(t.Context(), "sh", "-c", `mysql --defaults-file=/app/ro.cnf -e 'DO SLEEP(600)' >/dev/null 2>&1 &`)

@@ -70,14 +70,14 @@ func (s Sources) Rules(ports ...int32) ([]*ingressRule, error) {
 func publicRules(cluster *mysqlv1.MySQLCluster, exposure Exposure) ([]*ingressRule, error) {
 	clients, scrapers := exposure.Clients(cluster), exposure.Scrapers(cluster)
 	if clients.All && scrapers.All {
-		return clients.Rules(naming.PortMySQL, naming.PortMetrics)
+		return clients.Rules(naming.PortMySQL, naming.PortBinlog, naming.PortMetrics)
 	}
 	if !clients.All { // replication, clones and backups use the MySQL port too
 		for _, own := range []map[string]string{Selector(cluster), {naming.LabelBackupOf: cluster.Name}} {
 			clients.Peers = append(clients.Peers, networkingv1.NetworkPolicyPeer{PodSelector: &metav1.LabelSelector{MatchLabels: own}})
 		}
 	}
-	mysql, badClients := clients.Rules(naming.PortMySQL)
+	mysql, badClients := clients.Rules(naming.PortMySQL, naming.PortBinlog)
 	metrics, badScrapers := scrapers.Rules(naming.PortMetrics)
 	return slices.Concat(mysql, metrics), errors.Join(badClients, badScrapers)
 }

@@ -9,6 +9,7 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
+	"strings"
 
 	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
@@ -36,30 +37,36 @@ func RetainedSecret(in Input, name string, data map[string][]byte) *corev1ac.Sec
 // ConnectionHost returns the host of an account's connection Secret. stored is its current host, if any.
 //
 // A valid stored host is kept; otherwise adding spec.router, or upgrading the operator, would redirect running
-// applications. A new Secret names the router unless the account needs a direct connection.
+// applications. mysqld sees the router's address, so an account that is restricted by host does not get it.
 func ConnectionHost(cluster *mysqlv1.MySQLCluster, account mysqlv1.MySQLUserSpec, stored string) string {
-	direct := naming.ServiceHost(cluster.Namespace, naming.ServiceRW(cluster.Name))
-	router := naming.ServiceHost(cluster.Namespace, naming.Router(cluster.Name))
-	switch {
-	case cluster.Spec.Router == nil:
-		return direct
-	case stored == direct || stored == router:
-		return stored
-	case needsDirectConnection(account):
-		return direct
+	host := func(service func(string) string) string {
+		return naming.ServiceHost(cluster.Namespace, service(cluster.Name))
 	}
-	return router
+	direct, router, binlog := host(naming.ServiceRW), host(naming.Router), host(naming.ServiceBinlog)
+	switch hasRouter := cluster.Spec.Router != nil; {
+	case stored == direct, stored == binlog, stored == router && hasRouter:
+		return stored
+	case readsBinlog(account):
+		if slices.ContainsFunc(cluster.Status.Instances, lacksBinlogPort) {
+			return direct
+		}
+		return binlog
+	case hasRouter && cmp.Or(account.Host, "%") == "%":
+		return router
+	}
+	return direct
 }
 
-// needsDirectConnection reports whether an account is restricted by client host, or may read the binlog. mysqld sees
-// the router's address instead of the client's, and the router cannot move a binlog dump.
-func needsDirectConnection(account mysqlv1.MySQLUserSpec) bool {
-	replicates := func(g mysqlv1.Grant) bool {
+func lacksBinlogPort(i mysqlv1.InstanceStatus) bool {
+	return strings.HasPrefix(i.ManagerVersion, "0.5.")
+}
+
+func readsBinlog(account mysqlv1.MySQLUserSpec) bool {
+	return slices.ContainsFunc(account.Grants, func(g mysqlv1.Grant) bool {
 		return slices.ContainsFunc(g.Privileges, func(p mysqlv1.Privilege) bool {
 			return grants.Normalize(string(p)) == grants.ReplicationSlave
 		})
-	}
-	return cmp.Or(account.Host, "%") != "%" || slices.ContainsFunc(account.Grants, replicates)
+	})
 }
 
 // AppData returns the content of the application's Secret: everything that a client needs to connect. storedHost is

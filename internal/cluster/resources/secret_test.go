@@ -44,7 +44,7 @@ func TestAppDataPublishesTLSRequirement(t *testing.T) {
 }
 
 func TestConnectionHost(t *testing.T) {
-	const rw, router = "db-rw.shop.svc", "db-router.shop.svc"
+	const rw, router, binlog = "db-rw.shop.svc", "db-router.shop.svc", "db-binlog.shop.svc"
 	granted := func(privilege mysqlv1.Privilege) mysqlv1.MySQLUserSpec {
 		return mysqlv1.MySQLUserSpec{Grants: []mysqlv1.Grant{
 			{Privileges: []mysqlv1.Privilege{"ALL"}, Database: "d"}, {Privileges: []mysqlv1.Privilege{"SELECT", privilege}},
@@ -52,9 +52,9 @@ func TestConnectionHost(t *testing.T) {
 	}
 	restricted := mysqlv1.MySQLUserSpec{Host: "10.1.%"}
 	for name, test := range map[string]struct {
-		noRouter     bool
-		account      mysqlv1.MySQLUserSpec
-		stored, want string
+		noRouter              bool
+		account               mysqlv1.MySQLUserSpec
+		manager, stored, want string
 	}{
 		"new":                         {want: router},
 		"-rw stays":                   {stored: rw, want: rw},
@@ -67,12 +67,17 @@ func TestConnectionHost(t *testing.T) {
 		"restricted, new":             {account: restricted, want: rw},
 		"restricted, another value":   {account: restricted, stored: "example.com", want: rw},
 		"restricted, the router":      {account: restricted, stored: router, want: router},
-		"binlog consumer, new":        {account: granted("REPLICATION SLAVE"), want: rw},
-		"binlog consumer, lower case": {account: granted("replication  slave"), want: rw},
+		"binlog consumer, new":        {account: granted("REPLICATION SLAVE"), want: binlog},
+		"binlog consumer, lower case": {account: granted("replication  slave"), want: binlog},
+		"binlog consumer, no router":  {noRouter: true, account: granted("REPLICATION SLAVE"), want: binlog},
+		"binlog consumer, -rw stays":  {account: granted("REPLICATION SLAVE"), stored: rw, want: rw},
+		"binlog consumer, old pods":   {manager: "0.5.0", account: granted("REPLICATION SLAVE"), want: rw},
+		"-binlog stays":               {stored: binlog, want: binlog},
 		"binlog consumer, the router": {account: granted("REPLICATION SLAVE"), stored: router, want: router},
 		"monitoring":                  {account: granted("REPLICATION CLIENT"), want: router},
 	} {
 		cluster := minimal()
+		cluster.Status.Instances = []mysqlv1.InstanceStatus{{ManagerVersion: test.manager}}
 		if !test.noRouter {
 			cluster.Spec.Router = &mysqlv1.RouterSpec{}
 		}

@@ -20,6 +20,7 @@ func Services(in Input) []*corev1ac.ServiceApplyConfiguration {
 		Expose(writes(in), in.Cluster.Spec.Services.RW),
 		Expose(service(in, naming.ServiceRO(name), traffic), in.Cluster.Spec.Services.RO),
 		service(in, naming.ServiceR(name), anyInstance(in.Cluster)),
+		binlog(in),
 	}
 }
 
@@ -41,6 +42,16 @@ func Expose(s *corev1ac.ServiceApplyConfiguration, given mysqlv1.ServiceSpec) *c
 func writes(in Input) *corev1ac.ServiceApplyConfiguration {
 	s := service(in, naming.ServiceRW(in.Cluster.Name), nil)
 	s.Spec.WithPublishNotReadyAddresses(true)
+	return s
+}
+
+// binlog leads to the primary's port for consumers. It follows a label, so that a failover has no other write to make.
+// The port is not in the pod template, whose change would restart the instances.
+func binlog(in Input) *corev1ac.ServiceApplyConfiguration {
+	primary := Selector(in.Cluster)
+	primary[naming.LabelRole] = naming.RolePrimary
+	s := service(in, naming.ServiceBinlog(in.Cluster.Name), primary)
+	s.Spec.Ports[0].WithTargetPort(intstr.FromInt32(naming.PortBinlog))
 	return s
 }
 

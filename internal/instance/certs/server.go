@@ -4,6 +4,7 @@ package certs
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"io/fs"
@@ -50,6 +51,16 @@ func (l *Loader) Status() Status {
 		return Status{}
 	}
 	return *l.status.Load()
+}
+
+// Presented returns the certificate that mysqld presents to clients. It is safe for concurrent use.
+func (l *Loader) Presented() (*tls.Certificate, error) {
+	if served := l.Status().Served; served != nil {
+		parsed, err := tls.X509KeyPair(served, served)
+		return &parsed, err
+	}
+	own, err := l.store.Material()
+	return &own.Certificate, err
 }
 
 func (l *Loader) setStatus(fingerprint, refusal string) {

@@ -4,6 +4,7 @@ package component
 
 import (
 	"context"
+	"crypto/tls"
 	"database/sql"
 	"fmt"
 	"net/http"
@@ -48,6 +49,8 @@ type Env struct {
 	Addresses func() []string
 	// UserCertificate returns the certificate and key from spec.tls.secretRef while mysqld presents them.
 	UserCertificate func() []byte
+	// Certificate returns that certificate, or else the instance's own.
+	Certificate func() (*tls.Certificate, error)
 	// Report changes what the components add to the following snapshots.
 	Report func(change func(*server.Reports))
 	// Log is named after the component.

@@ -116,7 +116,7 @@ func newSerialWorld(t *testing.T, n int) *world {
 func freePorts(t *testing.T) ports {
 	t.Helper()
 	free := func() int { return mysqld.FreePort(t) }
-	return ports{Manager: free(), Probes: free(), Metrics: free(), MySQL: free(), Admin: free()}
+	return ports{Manager: free(), Probes: free(), Metrics: free(), MySQL: free(), Admin: free(), Binlog: free()}
 }
 
 func (w *world) newNode(name string, p ports, managers map[string]int) *node {

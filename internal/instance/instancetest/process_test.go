@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/catchup"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/consumers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/initialsql"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
@@ -71,7 +72,7 @@ type setup struct {
 	EventsOwner string
 }
 
-type ports struct{ Manager, Probes, Metrics, MySQL, Admin int }
+type ports struct{ Manager, Probes, Metrics, MySQL, Admin, Binlog int }
 
 func TestMain(m *testing.M) {
 	if file := os.Getenv(envSetup); file != "" { //nolint:forbidigo // the harness configures its child this way
@@ -122,6 +123,7 @@ func runManager(file string) error {
 		binloghold.New(cfg.Paths),
 		catchup.New(throttling.DB),
 		collector.New(cfg.Paths),
+		consumers.New(consumers.Config{Address: local(s.Ports.Binlog), MySQLPort: uint16(s.Ports.MySQL), DB: throttling.DB}),
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		longwrite.New(throttling.DB),
 		locking.From(numbering.New(cfg.Paths)),

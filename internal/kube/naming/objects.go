@@ -52,6 +52,9 @@ func ServiceRO(cluster string) string { return cluster + "-ro" }
 // ServiceR returns the name of the Service of any Ready instance.
 func ServiceR(cluster string) string { return cluster + "-r" }
 
+// ServiceBinlog returns the name of the Service for binlog consumers.
+func ServiceBinlog(cluster string) string { return cluster + "-binlog" }
+
 // SecretCA returns the name of the Secret with the cluster's CA. Only the operator reads it.
 func SecretCA(cluster string) string { return cluster + "-ca" }
 

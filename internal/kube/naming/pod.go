@@ -11,6 +11,7 @@ const (
 // Ports of an instance pod. PortAdmin listens on loopback only.
 const (
 	PortMySQL   = 3306
+	PortBinlog  = 3308
 	PortAdmin   = 33062
 	PortManager = 8443
 	PortProbes  = 8080

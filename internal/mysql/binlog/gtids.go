@@ -7,6 +7,7 @@ import (
 	"cmp"
 	"encoding/binary"
 	"encoding/hex"
+	"fmt"
 	"maps"
 	"slices"
 	"strconv"
@@ -133,3 +134,18 @@ func (s *GTIDs) Encode() []byte {
 
 // DecodeGTIDs reads the form that Encode returns.
 func DecodeGTIDs(data []byte) (gtid.Set, error) { return decodePrevious(data) }
+
+// Begins takes an event, or at least its first kilobyte, and returns the transaction that it begins, if any.
+func Begins(event []byte) (_ GTID, begins bool, _ error) {
+	if len(event) < headerSize {
+		return GTID{}, false, fmt.Errorf("%w: an event has %d bytes", ErrDamaged, len(event))
+	}
+	decode := decodeGTID
+	if event[typeOffset] == eventTagged {
+		decode = decodeTagged
+	} else if event[typeOffset] != eventGTID {
+		return GTID{}, false, nil
+	}
+	i, err := decode(event[headerSize:])
+	return GTID{UUID: i.uuid, Tag: i.tag, Number: i.number}, true, err
+}

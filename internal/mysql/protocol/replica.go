@@ -154,15 +154,24 @@ func (c *Conn) refuse(number uint16, message string) error {
 }
 
 func newReplica(c *Conn, request []byte) (*Replica, error) {
+	set, err := DumpedGTIDs(request)
+	if err != nil {
+		return nil, err
+	}
+	return &Replica{GTIDs: set, conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer)}, nil
+}
+
+// DumpedGTIDs returns the encoded set of COM_BINLOG_DUMP_GTID.
+func DumpedGTIDs(request []byte) ([]byte, error) {
 	const nameSizeAt, fixedSize = 7, 23
-	if len(request) < fixedSize {
+	if len(request) < fixedSize || request[0] != CommandDumpGTID {
 		return nil, ErrMalformed
 	}
 	setAt := fixedSize + int64(binary.LittleEndian.Uint32(request[nameSizeAt:]))
 	if setAt > int64(len(request)) {
 		return nil, ErrMalformed
 	}
-	return &Replica{GTIDs: request[setAt:], conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer)}, nil
+	return request[setAt:], nil
 }
 
 // AwaitClose returns when either side closes the connection. It has no deadline, because a replica sends nothing during

@@ -120,8 +120,7 @@ func serveOn(t *testing.T, listener net.Listener, edits ...func(*Config)) *route
 	for _, edit := range edits {
 		edit(&config)
 	}
-	r.Relay, err = New(config)
-	must(t, err)
+	r.Relay = New(config)
 	r.front = &instance{address: listener.Addr().String()}
 	var serving sync.WaitGroup
 	serving.Go(func() {

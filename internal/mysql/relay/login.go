@@ -6,6 +6,8 @@ import (
 	"bytes"
 	"context"
 	"crypto/tls"
+	"crypto/x509"
+	"encoding/pem"
 	"errors"
 	"os"
 	"slices"
@@ -50,7 +52,7 @@ func (s *session) logIn(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		return s.authenticate(hello, hello.Encode())
+		return s.authenticate(ctx, hello, hello.Encode())
 	})
 }
 
@@ -131,7 +133,7 @@ func (s *session) ask(payload []byte) ([]byte, error) {
 }
 
 // changeUser has the first packet of COM_CHANGE_USER unread.
-func (s *session) changeUser(size int) error {
+func (s *session) changeUser(ctx context.Context, size int) error {
 	s.pause()
 	return s.whileLoggingIn(func() error {
 		if size > maxLogin {
@@ -150,7 +152,7 @@ func (s *session) changeUser(size int) error {
 			hello.Plugin = "unknown" // the proof is for another server's nonce; this one now sends its own
 		}
 		s.server.Sequence = 0
-		return s.authenticate(hello, hello.EncodeChangeUser())
+		return s.authenticate(ctx, hello, hello.EncodeChangeUser())
 	})
 }
 
@@ -167,7 +169,7 @@ type dialogue struct {
 	own      *protocol.Authentication
 }
 
-func (s *session) authenticate(hello protocol.Hello, request []byte) (err error) {
+func (s *session) authenticate(ctx context.Context, hello protocol.Hello, request []byte) (err error) {
 	d := dialogue{session: s, plugin: hello.Plugin, proof: hello.Proof}
 	hello.Proof, s.account.password = nil, nil
 	for response := request; ; {
@@ -182,7 +184,7 @@ func (s *session) authenticate(hello protocol.Hello, request []byte) (err error)
 		} else if packet[0] == protocol.ReplyOK {
 			s.account.hello = hello
 			s.state.begin(hello.Database)
-			return d.finish(packet)
+			return d.finish(ctx, packet)
 		}
 		if response, err = d.respond(packet); err != nil {
 			return err
@@ -226,13 +228,18 @@ func (d *dialogue) passOn(packet []byte) ([]byte, error) {
 	return append([]byte{}, response...), err
 }
 
-func (d *dialogue) finish(ok []byte) error {
+func (d *dialogue) finish(ctx context.Context, ok []byte) error {
 	if d.isCached {
 		if err := d.askPassword(); err != nil {
 			return err
 		}
 	} else if d.plugin != "" && len(bytes.TrimSuffix(d.proof, []byte{0})) == 0 {
 		d.account.password = []byte{}
+	}
+	if admit := d.relay.config.Admit; admit != nil {
+		if err := admit(ctx, d.account.hello.User); err != nil {
+			return err
+		}
 	}
 	return d.client.Send(ok)
 }
@@ -249,14 +256,19 @@ func (d *dialogue) askPassword() error {
 }
 
 func (d *dialogue) decrypt(packet []byte) (_ []byte, err error) {
+	key, err := d.relay.key()
+	if err != nil {
+		return nil, err
+	}
 	if bytes.Equal(packet, []byte{protocol.CachingKeyRequest}) {
-		if packet, err = d.ask(slices.Concat([]byte{protocol.ReplyMoreData}, d.relay.keyPEM)); err != nil {
+		public, _ := x509.MarshalPKIXPublicKey(key.Public()) // it supports RSA
+		if packet, err = d.ask(slices.Concat([]byte{protocol.ReplyMoreData}, pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}))); err != nil {
 			return nil, err
 		}
 	}
-	password, err := protocol.DecryptPassword(d.relay.key, d.account.nonce, packet)
+	password, err := protocol.DecryptPassword(key, d.account.nonce, packet)
 	if err != nil {
-		return nil, refusal(errorBadHandshake, "The password was not encrypted with the router's key; use TLS, or let the client ask for the key")
+		return nil, refusal(errorBadHandshake, "The password was not encrypted with the key of this port; use TLS, or let the client ask for the key")
 	}
 	return password, nil
 }

@@ -8,10 +8,7 @@ import (
 	"crypto/rand"
 	"crypto/rsa"
 	"crypto/tls"
-	"crypto/x509"
-	"encoding/pem"
 	"errors"
-	"fmt"
 	"net"
 	"slices"
 	"sync"
@@ -31,7 +28,7 @@ type Instance interface {
 	Variables(ctx context.Context) (map[string]string, error)
 }
 
-// Config has the settings of a Relay. All are required.
+// Config has the settings of a Relay.
 type Config struct {
 	// TLS is for the clients' side.
 	TLS *tls.Config
@@ -48,14 +45,17 @@ type Config struct {
 	Moved  func()
 	Closed func(Cause)
 	Waited func(time.Duration)
+	// Admit, unless it is nil, may refuse a login that the server has accepted. It gets the context of Serve.
+	Admit func(ctx context.Context, user string) error
+	// Dump, unless it is nil, takes over a session that asks for the binlog. The client gets a protocol.ServerError.
+	Dump func(context.Context, Dump) error
 }
 
 // Relay serves the clients of one port.
 type Relay struct {
 	config Config
 	// key protects the passwords of clients without TLS.
-	key    *rsa.PrivateKey
-	keyPEM []byte
+	key func() (*rsa.PrivateKey, error)
 	// isStopping is true once no transaction may begin.
 	isStopping atomic.Bool
 
@@ -70,22 +70,18 @@ type Relay struct {
 }
 
 // New returns a Relay without targets.
-func New(config Config) (*Relay, error) {
-	const keyBits = 2048
-	key, err := rsa.GenerateKey(rand.Reader, keyBits)
-	if err != nil {
-		return nil, fmt.Errorf("generate an RSA key: %w", err)
-	}
-	public, err := x509.MarshalPKIXPublicKey(key.Public())
-	if err != nil {
-		return nil, fmt.Errorf("encode the RSA key: %w", err)
-	}
+func New(config Config) *Relay {
 	config.TLS = config.TLS.Clone()
 	config.TLS.DynamicRecordSizingDisabled = true
 	return &Relay{
-		config: config, key: key, keyPEM: pem.EncodeToMemory(&pem.Block{Type: "PUBLIC KEY", Bytes: public}),
+		config: config, key: sync.OnceValues(newKey),
 		sessions: map[uint32]*session{}, load: map[Instance]int{}, retargeted: make(chan struct{}),
-	}, nil
+	}
+}
+
+func newKey() (*rsa.PrivateKey, error) {
+	const bits = 2048
+	return rsa.GenerateKey(rand.Reader, bits)
 }
 
 // SetTargets names the instances that get new and parked sessions. It does not affect other sessions.
@@ -123,7 +119,7 @@ func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
 		spawn: func(work func(context.Context)) { go work(ctx) },
 	}
 	if !r.admit(s) {
-		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this router accepts %d", cap(r.config.Places)))
+		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this port accepts %d", cap(r.config.Places)))
 	}
 	defer r.remove(s)
 	err := s.serve(ctx)

@@ -110,13 +110,15 @@ func (s *session) dispatch(ctx context.Context, size int) error {
 	}
 	switch s.active.set(); command {
 	case protocol.CommandChangeUser:
-		if err := s.changeUser(size); err != nil {
+		if err := s.changeUser(ctx, size); err != nil {
 			return err
 		}
 		s.resume()
 		s.turn <- struct{}{}
 		return nil
-	case protocol.CommandDump, protocol.CommandDumpGTID, protocol.CommandClone:
+	case protocol.CommandDump, protocol.CommandDumpGTID:
+		return s.dump(ctx, size)
+	case protocol.CommandClone:
 		return s.splice()
 	}
 	return s.forward(ctx, command, size)

@@ -370,6 +370,35 @@ spec:
     mysql.keelson.dev/cluster: db
   type: ClusterIP
 ---
+apiVersion: v1
+kind: Service
+metadata:
+  labels:
+    app.kubernetes.io/component: database
+    app.kubernetes.io/managed-by: keelson-mysql-operator
+    app.kubernetes.io/name: mysql
+    mysql.keelson.dev/cluster: db
+  name: db-binlog
+  namespace: shop
+  ownerReferences:
+  - apiVersion: mysql.keelson.dev/v1
+    blockOwnerDeletion: true
+    controller: true
+    kind: MySQLCluster
+    name: db
+    uid: 11111111-2222-3333-4444-555555555555
+spec:
+  ports:
+  - appProtocol: tcp
+    name: mysql
+    port: 3306
+    protocol: TCP
+    targetPort: 3308
+  selector:
+    mysql.keelson.dev/cluster: db
+    mysql.keelson.dev/role: primary
+  type: ClusterIP
+---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -439,6 +468,8 @@ spec:
   ingress:
   - ports:
     - port: 3306
+      protocol: TCP
+    - port: 3308
       protocol: TCP
     - port: 9104
       protocol: TCP

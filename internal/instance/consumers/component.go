@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package consumers
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"database/sql"
+	"errors"
+	"fmt"
+	"net"
+	"net/netip"
+	"sync"
+	"time"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/relay"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sessions"
+)
+
+const (
+	// maxSessions bounds the manager's memory. A consumer needs two.
+	maxSessions = 64
+	// admitTimeout is short, because a client that has reached a former primary must connect again to find the new one.
+	admitTimeout = time.Second
+	// loginTimeout is MySQL's default.
+	loginTimeout = 10 * time.Second
+)
+
+// Config has the settings of the port.
+type Config struct {
+	// Address is where it listens. mysqld listens on MySQLPort of the same hosts.
+	Address   string
+	MySQLPort uint16
+	// DB returns a pool for short statements, or nil while there is none.
+	DB func() *sql.DB
+}
+
+// New returns the component.
+func New(c Config) component.Registration {
+	return component.Registration{Name: "consumers", Component: c}
+}
+
+// Run implements component.Component.
+func (c Config) Run(ctx context.Context, env component.Env) error {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", c.Address)
+	if err != nil {
+		return fmt.Errorf("listen for binlog consumers: %w", err)
+	}
+	r := relay.New(relay.Config{
+		TLS:    &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return env.Certificate() }},
+		Places: make(chan struct{}, maxSessions), LoginTimeout: loginTimeout, AdmitTimeout: func() time.Duration { return admitTimeout },
+		Moved: func() {}, Closed: func(relay.Cause) {}, Waited: func(time.Duration) {},
+		Admit: c.admit, Dump: passDump,
+	})
+	var running sync.WaitGroup
+	defer running.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	context.AfterFunc(ctx, func() { _ = listener.Close() }) // that ends Accept
+	running.Go(func() { c.follow(ctx, env, r) })
+	for {
+		socket, err := listener.Accept()
+		if err != nil {
+			return fmt.Errorf("accept a binlog consumer: %w", cmp.Or(ctx.Err(), err))
+		}
+		running.Go(func() {
+			defer func() {
+				if r := recover(); r != nil {
+					env.Log.Error(nil, "The session of a binlog consumer has panicked", "panic", fmt.Sprint(r))
+				}
+			}()
+			_ = r.Serve(context.WithValue(ctx, endsKey{}, endsOf(socket)), socket) // the client has had the error
+		})
+	}
+}
+
+// follow admits sessions while the instance is the open primary, and closes them when it loses the role.
+func (c Config) follow(ctx context.Context, env component.Env, r *relay.Relay) {
+	var current *primary
+	for {
+		latest, changed := env.Latest()
+		if current != nil && current.hasEnded(latest) {
+			r.SetTargets()
+			r.Disconnect(current)
+			current = nil
+		}
+		if isPrimary(latest) && latest.GetReady() {
+			if current == nil {
+				current = &primary{Config: c, latest: env.Latest, startID: latest.GetServer().GetStartId(), epoch: latest.GetMarker().GetEpoch()}
+			}
+			r.SetTargets(current)
+		} else {
+			r.SetTargets()
+		}
+		select {
+		case <-ctx.Done():
+			return
+		case <-changed:
+		}
+	}
+}
+
+func isPrimary(s *wire.Snapshot) bool { return s.GetMarker().GetRole() == wire.Role_ROLE_PRIMARY }
+
+// ends are the addresses of a client's connection.
+type ends struct{ client, pod netip.Addr }
+
+type endsKey struct{}
+
+func endsOf(socket net.Conn) ends {
+	address := func(a net.Addr) netip.Addr {
+		parsed, _ := netip.ParseAddrPort(a.String()) // it is that of a TCP socket
+		return parsed.Addr().Unmap()
+	}
+	return ends{client: address(socket.RemoteAddr()), pod: address(socket.LocalAddr())}
+}
+
+func endsIn(ctx context.Context) ends {
+	e, _ := ctx.Value(endsKey{}).(ends)
+	return e
+}
+
+// Dial implements relay.Instance. The connection does not leave the pod, so the certificate need not be verified.
+func (p *primary) Dial(ctx context.Context) (net.Conn, *tls.Config, error) {
+	pod := endsIn(ctx).pod
+	dialer := net.Dialer{LocalAddr: net.TCPAddrFromAddrPort(netip.AddrPortFrom(pod, 0))}
+	socket, err := dialer.DialContext(ctx, "tcp", netip.AddrPortFrom(pod, p.MySQLPort).String())
+	return socket, &tls.Config{MinVersion: tls.VersionTLS12, InsecureSkipVerify: true}, err //nolint:gosec // see above
+}
+
+// Inspect implements relay.Instance. These sessions never move.
+func (*primary) Inspect(context.Context, []uint32) (map[uint32]*sessions.State, error) {
+	return nil, errors.ErrUnsupported
+}
+
+// Variables implements relay.Instance.
+func (*primary) Variables(context.Context) (map[string]string, error) {
+	return nil, errors.ErrUnsupported
+}

@@ -1,0 +1,5 @@
+// SPDX-License-Identifier: Apache-2.0
+
+// Package consumers serves the primary's port for binlog consumers (ADR 0104). It relays logins and SQL to mysqld, and
+// holds a binlog dump at each transaction until no failover can discard it.
+package consumers

@@ -1,0 +1,186 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package instancetest
+
+import (
+	"context"
+	"errors"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/go-sql-driver/mysql"
+
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+)
+
+const consumerPassword = "consumer-1"
+
+func TestBinlogConsumers(t *testing.T) {
+	runWithOperator(t, []scenario{
+		{"a consumer gets no transaction that a failover discards", consumerGetsNothingDiscarded},
+		{"a consumer that does not read delays nothing", stalledConsumer},
+		{"a consumer cannot acknowledge", consumerCannotAcknowledge},
+		{"the restrictions of accounts hold", consumerAccountsAreRestricted},
+	})
+}
+
+// consumer reads a dump in the background, and keeps the GTIDs of its complete transactions.
+type consumer struct {
+	mu    sync.Mutex
+	held  *binlog.GTIDs
+	ended chan error
+}
+
+func (c *consumer) set() gtid.Set {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.held.Set()
+}
+
+// beginDump creates the account if it is missing.
+func (w *world) beginDump(port int, held gtid.Set, statements ...string) *protocol.Conn {
+	w.t.Helper()
+	if admin := w.admin(w.ha.primary); admin.query("SELECT COUNT(*) FROM mysql.user WHERE User = 'consumer'") == "0" {
+		admin.exec("CREATE USER consumer IDENTIFIED BY '" + consumerPassword + "'")
+		admin.exec("GRANT REPLICATION SLAVE ON *.* TO consumer")
+	}
+	conn, err := protocol.Dial(w.t.Context(), protocol.Login{Address: local(port), User: "consumer", Password: consumerPassword, TLS: w.owner().tls})
+	w.must(err)
+	w.t.Cleanup(conn.Close)
+	const checksumsAndHeartbeats = "SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32', @master_heartbeat_period = 1000000000"
+	for _, statement := range append(statements, checksumsAndHeartbeats) {
+		_, err := conn.Query(statement)
+		w.must(err)
+	}
+	w.must(conn.DumpByGTID(0, binlog.NewGTIDs(held).Encode()))
+	return conn
+}
+
+func (w *world) consume(port int, held gtid.Set, statements ...string) *consumer {
+	w.t.Helper()
+	c, dump := &consumer{held: binlog.NewGTIDs(held), ended: make(chan error, 1)}, binlog.NewDump(w.beginDump(port, held, statements...).Events())
+	go func() {
+		var err error
+		for item := (binlog.Item{}); err == nil; {
+			if item, err = dump.Next(); err == nil && item.Transaction != nil {
+				err = c.take(dump, item.Transaction.GTID)
+			}
+		}
+		c.ended <- err
+	}()
+	return c
+}
+
+func (c *consumer) take(dump *binlog.Dump, id binlog.GTID) error {
+	if err := dump.CopyBody(io.Discard); err != nil {
+		return err
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if !c.held.Add(id) {
+		return errors.New("a transaction has arrived twice")
+	}
+	return nil
+}
+
+func (w *world) executed() gtid.Set {
+	return set(w.admin(w.ha.primary).query("SELECT @@GLOBAL.gtid_executed"))
+}
+
+func (w *world) awaitConsumer(c *consumer) {
+	w.t.Helper()
+	w.eventually("the consumer has exactly what the primary has", func() bool { return c.set().Equal(w.executed()) })
+}
+
+func (w *world) expectRefusedDump(c *consumer, want string) {
+	w.t.Helper()
+	if refusal, _ := errors.AsType[protocol.ServerError](<-c.ended); refusal.Number != 1236 || !strings.Contains(refusal.Message, want) {
+		w.t.Errorf("the dump has ended with %v, want error 1236 with %q", refusal, want)
+	}
+}
+
+// consumerGetsNothingDiscarded compares it with a consumer of mysqld's own port.
+func consumerGetsNothingDiscarded(w *world) {
+	old, others := w.ha.primary, w.others()
+	ports := w.instances[old].setup.Ports
+	safe, direct := w.consume(ports.Binlog, w.executed()), w.consume(ports.MySQL, w.executed())
+	w.connect(old).exec("INSERT INTO ledger VALUES (1)")
+	w.awaitConsumer(safe)
+	w.crashWaiting("INSERT INTO ledger VALUES (2)", others...)
+	<-safe.ended
+	<-direct.ended
+	w.stopReceivers(others...)
+	w.promote(others[0], others[1])
+	w.connect(w.ha.primary).exec("INSERT INTO ledger VALUES (3)")
+	port := w.instances[w.ha.primary].setup.Ports.Binlog
+	w.awaitConsumer(w.consume(port, safe.set()))
+	lost := direct.set().Subtract(w.executed())
+	if lost.IsEmpty() {
+		w.t.Fatal("the failover has discarded nothing that a consumer could have")
+	}
+	w.expectRefusedDump(w.consume(port, direct.set()), lost.String())
+	w.sendReplica(old)
+	w.must(w.rewind(old, w.awaitErrant(old).GetErrant()))
+	w.grow(old)
+	w.equal()
+}
+
+// stalledConsumer writes more than the sockets hold.
+func stalledConsumer(w *world) {
+	old := w.ha.primary
+	before, app := w.executed(), w.connect(old)
+	w.beginDump(w.instances[old].setup.Ports.Binlog, before)
+	app.exec("CREATE TABLE large (id INT PRIMARY KEY AUTO_INCREMENT, v LONGBLOB)")
+	for range 2 {
+		app.exec("INSERT INTO large (v) VALUES (REPEAT('x', 17 * 1024 * 1024))")
+	}
+	w.handOver()
+	w.awaitConsumer(w.consume(w.instances[w.ha.primary].setup.Ports.Binlog, before))
+	w.await(old, "it accepts readers", (*wire.Snapshot).GetReady)
+	_, err := protocol.Dial(w.t.Context(), protocol.Login{Address: local(w.instances[old].setup.Ports.Binlog), User: "consumer", Password: consumerPassword, TLS: w.owner().tls})
+	if refusal, _ := errors.AsType[protocol.ServerError](err); refusal.Number != 1053 {
+		w.t.Errorf("a replica answers a consumer with %v, want error 1053", err)
+	}
+}
+
+func consumerCannotAcknowledge(w *world) {
+	port := w.instances[w.ha.primary].setup.Ports.Binlog
+	for _, statement := range []string{"SET @rpl_semi_sync_replica = 1", "SET @rpl_semi_sync_slave = '1'"} {
+		w.expectRefusedDump(w.consume(port, w.executed(), statement), "rpl_semi_sync_replica_enabled=OFF")
+	}
+}
+
+// consumerAccountsAreRestricted connects from 127.0.0.2, while mysqld sees 127.0.0.1.
+func consumerAccountsAreRestricted(w *world) {
+	admin := w.admin(w.ha.primary)
+	for _, account := range []string{"both@'127.0.0.%'", "pod@'127.0.0.1'", "elsewhere@'192.0.2.%'", "on_socket@localhost"} {
+		admin.exec("CREATE USER `" + strings.Replace(account, "@", "`@", 1) + " IDENTIFIED BY '" + consumerPassword + "'")
+	}
+	logIn := func(user string, hasTLS bool) error {
+		cfg := mysql.NewConfig()
+		cfg.Net, cfg.Addr, cfg.User, cfg.Passwd = "tcp", local(w.instances[w.ha.primary].setup.Ports.Binlog), user, consumerPassword
+		cfg.Logger, cfg.DialFunc = &mysql.NopLogger{}, (&net.Dialer{LocalAddr: &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}}).DialContext
+		if hasTLS {
+			cfg.TLS = w.owner().tls
+		}
+		connector, err := mysql.NewConnector(cfg)
+		w.must(err)
+		conn, err := connector.Connect(context.WithoutCancel(w.t.Context()))
+		if err != nil {
+			return err
+		}
+		return conn.Close()
+	}
+	w.must(logIn("both", true))
+	for user, want := range map[string]uint16{"both": 3159, "pod": 1045, "'pod'": 1045, "elsewhere": 1045, "on_socket": 1045} {
+		if err := logIn(user, user != "both"); !errors.Is(err, &mysql.MySQLError{Number: want}) {
+			w.t.Errorf("%s gets %v, want error %d", user, err, want)
+		}
+	}
+}
