@@ -33,7 +33,7 @@ func TestHeavyFlowControl(t *testing.T) {
 			{"the delay causes no failover", staysPrimaryWhileDelaying},
 			{"the delay ends without an operator", delayEndsWithoutOperator},
 			{"the delay ends after a replica is killed", delayEndsWithRestartedReplica},
-			{"a switchover drains the router and leaves no delay", switchoverEndsDelay(load)},
+			{"a switchover moves the router's sessions and leaves no delay", switchoverEndsDelay(load)},
 			{"a failover leaves no delay", l.failoverEndsDelay},
 		} {
 			passed := t.Run(step.name, func(t *testing.T) {
@@ -114,7 +114,7 @@ func switchoverEndsDelay(load *framework.Load) func(*testing.T, *mysqlv1.MySQLCl
 	}
 }
 
-// expectDrain checks that the former primary's last drain closed sessions. Long transactions may make it expire.
+// expectDrain checks that the former primary's routers have finished their move.
 func expectDrain(t *testing.T, c *mysqlv1.MySQLCluster, since metav1.Time) {
 	t.Helper()
 	options := &corev1.PodLogOptions{Container: naming.ContainerMySQL, SinceTime: &since}
@@ -122,13 +122,13 @@ func expectDrain(t *testing.T, c *mysqlv1.MySQLCluster, since metav1.Time) {
 	must(t, err)
 	var last string
 	for line := range strings.Lines(string(log)) {
-		if strings.Contains(line, "the router's sessions") {
+		if strings.Contains(line, "Moved the router's sessions") {
 			last = strings.TrimSpace(line)
 			t.Log(last)
 		}
 	}
-	if !regexp.MustCompile(`"closed": ?[1-9]`).MatchString(last) {
-		t.Errorf("%s closed no session of the router before the switchover; its last drain logged %q", c.Status.HA.Primary, last)
+	if !regexp.MustCompile(`"finished": ?true`).MatchString(last) {
+		t.Errorf("%s closed before the routers had moved their sessions; it logged %q", c.Status.HA.Primary, last)
 	}
 }
 

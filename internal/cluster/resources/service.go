@@ -45,13 +45,11 @@ func writes(in Input) *corev1ac.ServiceApplyConfiguration {
 	return s
 }
 
-// binlog leads to the primary's port for consumers. It follows a label, so that a failover has no other write to make.
-// The port is not in the pod template, whose change would restart the instances.
+// binlog leads to the primary's port for consumers, and gets its selector as -rw does. The port is not in the pod
+// template, whose change would restart the instances.
 func binlog(in Input) *corev1ac.ServiceApplyConfiguration {
-	primary := Selector(in.Cluster)
-	primary[naming.LabelRole] = naming.RolePrimary
-	s := service(in, naming.ServiceBinlog(in.Cluster.Name), primary)
-	s.Spec.Ports[0].WithTargetPort(intstr.FromInt32(naming.PortBinlog))
+	s := service(in, naming.ServiceBinlog(in.Cluster.Name), nil)
+	s.Spec.WithPublishNotReadyAddresses(true).Ports[0].WithTargetPort(intstr.FromInt32(naming.PortBinlog))
 	return s
 }
 

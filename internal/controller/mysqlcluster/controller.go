@@ -88,6 +88,7 @@ func (r *Reconciler) topology() []step {
 	return []step{
 		{"traffic", r.reconcileTraffic},
 		{"labels", r.reconcileLabels},
+		{"consumers", routeConsumers(r)},
 		{"volumes", r.reconcilePVCMetadata},
 		{"scaling", r.reconcileScaling},
 		{"upgrade", r.reconcileVersions},

@@ -5,6 +5,7 @@ package mysqlcluster
 import (
 	"context"
 
+	corev1 "k8s.io/api/core/v1"
 	corev1ac "k8s.io/client-go/applyconfigurations/core/v1"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
@@ -23,17 +24,34 @@ import (
 // the Service selects the old primary, which is closed or closing and acknowledges nothing. A following primary is
 // never selected.
 func (r *Reconciler) reconcileTraffic(ctx context.Context, s *scope) kube.Outcome {
-	ha := s.ha()
-	selected := ha.Primary
-	if ha.Following && s.cluster.Spec.Sites != nil {
-		selected = "none" // no instance has that name. Without a selector, the Service would keep its endpoints.
-	} else if ha.Following || !ha.Opened && !s.isClosedNewPrimary(ha.Primary) {
-		return kube.Done()
+	if ha := s.ha(); ha.Following && s.cluster.Spec.Sites != nil {
+		// No instance has that name. Without a selector, the Service would keep its endpoints.
+		s.found.routeErr = pointService(ctx, r, s, naming.ServiceRW, "none")
+	} else if !ha.Following && (ha.Opened || s.isClosedNewPrimary(ha.Primary)) {
+		s.found.routeErr = pointService(ctx, r, s, naming.ServiceRW, ha.Primary)
 	}
-	want := corev1ac.Service(naming.ServiceRW(s.cluster.Name), s.cluster.Namespace).
-		WithSpec(corev1ac.ServiceSpec().WithSelector(resources.InstanceSelector(s.cluster, selected)))
-	_, _, s.found.routeErr = kube.Apply(ctx, r.Client, naming.OwnerRole, kube.Services(), want)
 	return kube.From(s.found.routeErr)
+}
+
+// routeConsumers points the -binlog Service at the primary once it is open, so that it delays no writer. With a label,
+// the Service would have no endpoint for a moment, and a connection that begins then can hang for minutes.
+func routeConsumers(r *Reconciler) func(context.Context, *scope) kube.Outcome {
+	return func(ctx context.Context, s *scope) kube.Outcome {
+		ha, key := s.ha(), client.ObjectKey{Namespace: s.cluster.Namespace, Name: naming.ServiceBinlog(s.cluster.Name)}
+		if !ha.Opened || !s.observations[ha.Primary].Snapshot.GetReady() {
+			return kube.Done()
+		} else if err := r.Client.Get(ctx, key, &corev1.Service{}); err != nil { // a paused cluster of release 0.5.0 has none
+			return kube.From(client.IgnoreNotFound(err))
+		}
+		return kube.From(pointService(ctx, r, s, naming.ServiceBinlog, ha.Primary))
+	}
+}
+
+func pointService(ctx context.Context, r *Reconciler, s *scope, name func(cluster string) string, instance string) error {
+	want := corev1ac.Service(name(s.cluster.Name), s.cluster.Namespace).
+		WithSpec(corev1ac.ServiceSpec().WithSelector(resources.InstanceSelector(s.cluster, instance)))
+	_, _, err := kube.Apply(ctx, r.Client, naming.OwnerRole, kube.Services(), want)
+	return err
 }
 
 // isClosedNewPrimary reports whether an instance has accepted the primary role for the current epoch of a bootstrapped

@@ -283,7 +283,11 @@ func (s *session) refuse(err error) error {
 	if answer, is := errors.AsType[protocol.ServerError](err); is {
 		s.pause()
 		limit(s.client, refusalTimeout)
-		_ = s.client.Send(answer.Encode()) // the connection is closed anyway
+		packet := answer.Encode()
+		if s.account.nonce == nil { // in place of a greeting, clients expect no SQLSTATE
+			packet = append(packet[:3], answer.Message...)
+		}
+		_ = s.client.Send(packet) // the connection is closed anyway
 	}
 	return err
 }

@@ -436,9 +436,7 @@ spec:
     port: 3306
     protocol: TCP
     targetPort: 3308
-  selector:
-    mysql.keelson.dev/cluster: db
-    mysql.keelson.dev/role: primary
+  publishNotReadyAddresses: true
   type: ClusterIP
 ---
 apiVersion: policy/v1
