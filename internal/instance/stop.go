@@ -43,9 +43,9 @@ type stopping struct {
 }
 
 // awaitsRouters begins to move the routers' sessions, and reports whether that is under way.
-func (s *stopping) awaitsRouters(m *Manager) bool {
+func (s *stopping) awaitsRouters(ctx context.Context, m *Manager) bool {
 	if s.move == nil && m.answering {
-		s.move = m.cfg.Routers.Moves.Begin(m.log)
+		s.move = m.cfg.Routers.Moves.Begin(ctx, m.log)
 	}
 	return m.answering && m.phase == wire.State_STATE_RUNNING && s.move.Running()
 }
@@ -82,7 +82,7 @@ func (m *Manager) stopStep(ctx context.Context, rec marker.Record) (done bool) {
 		}
 		return false
 	}
-	if m.stopping.awaitsRouters(m) {
+	if m.stopping.awaitsRouters(ctx, m) {
 		m.runStep(ctx, rec)
 		return false
 	}

@@ -135,10 +135,12 @@ func (p *peer) answer(ctx context.Context, stream wire.Routing_GuideClient) {
 
 // assign returns the targets of a port, with the peer if it is one.
 func (p *peer) assign(port *relay.Relay, u use, targets []relay.Instance) []relay.Instance {
-	if u == sends {
+	switch u {
+	case sends:
 		return append(targets, p)
-	} else if u == closes {
+	case closes:
 		port.Disconnect(p)
+	case keeps:
 	}
 	return targets
 }

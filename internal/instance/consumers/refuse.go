@@ -38,9 +38,9 @@ func refuseSemiSync(d relay.Dump) error {
 // refuseDiscarded does for all servers of the history what mysqld does only for its own UUID.
 func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump) error {
 	encoded, _ := protocol.DumpedGTIDs(d.Command) // mysqld refuses a malformed command
-	held, err := binlog.DecodeGTIDs(encoded)
-	if err != nil || held.IsEmpty() {
-		return nil //nolint:nilerr // as above
+	held, _ := binlog.DecodeGTIDs(encoded)
+	if held.IsEmpty() {
+		return nil
 	}
 	own, err := d.Select("COALESCE(@replica_uuid, @slave_uuid, '')")
 	if err != nil {

@@ -43,7 +43,7 @@ type Drain struct {
 // Start starts a drain in the background. Without a router, it ends at once. It uses one connection of db at a time.
 func Start(ctx context.Context, db *mysql.Server, routers *Routers, log logr.Logger) *Drain {
 	began := time.Now()
-	d := &Drain{deadline: began.Add(Timeout), killed: map[uint64]bool{}, move: routers.Moves.Begin(log)}
+	d := &Drain{deadline: began.Add(Timeout), killed: map[uint64]bool{}, move: routers.Moves.Begin(ctx, log)}
 	if len(routers.current(began)) == 0 {
 		d.ended.Store(true)
 		return d

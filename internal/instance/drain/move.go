@@ -131,13 +131,13 @@ type Move struct {
 }
 
 // Begin begins a move in the background. Without a router pod, it has finished at once.
-func (m *Moves) Begin(log logr.Logger) *Move {
+func (m *Moves) Begin(ctx context.Context, log logr.Logger) *Move {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.count++
 	id := m.count
 	prepare, hold := &wire.Move{Id: id, Step: wire.MoveStep_MOVE_STEP_PREPARE}, &wire.Move{Id: id, Step: wire.MoveStep_MOVE_STEP_HOLD}
-	ctx, cancel := context.WithCancel(context.Background())
+	ctx, cancel := context.WithCancel(ctx)
 	move := &Move{began: time.Now(), Stop: func() { cancel(); m.announce(id, nil) }}
 	if len(m.links) == 0 {
 		m.set(hold)

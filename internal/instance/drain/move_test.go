@@ -52,7 +52,7 @@ func TestMoveWaitsForEachRouterThatAnswers(t *testing.T) {
 			for _, p := range c.pods {
 				go p.run(m, m.Join(), finished)
 			}
-			move := m.Begin(logr.Discard())
+			move := m.Begin(t.Context(), logr.Discard())
 			if move.Running() {
 				<-finished
 			}
@@ -74,7 +74,7 @@ func TestReplacedMoveEndsWithItsSuccessor(t *testing.T) {
 		defer close(ended)
 		m := &Moves{Finished: func() { finished <- struct{}{} }}
 		go pod{prepare: time.Second}.run(m, m.Join(), ended)
-		first, _ := m.Begin(logr.Discard()), m.Begin(logr.Discard())
+		first, _ := m.Begin(t.Context(), logr.Discard()), m.Begin(t.Context(), logr.Discard())
 		<-finished
 		if <-finished; first.Took().Round(time.Second) != time.Second {
 			t.Errorf("the first move took %s", first.Took())

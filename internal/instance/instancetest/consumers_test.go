@@ -67,7 +67,8 @@ func (w *world) consume(port int, held gtid.Set, statements ...string) *consumer
 	c, dump := &consumer{held: binlog.NewGTIDs(held), ended: make(chan error, 1)}, binlog.NewDump(w.beginDump(port, held, statements...).Events())
 	go func() {
 		var err error
-		for item := (binlog.Item{}); err == nil; {
+		for err == nil {
+			var item binlog.Item
 			if item, err = dump.Next(); err == nil && item.Transaction != nil {
 				err = c.take(dump, item.Transaction.GTID)
 			}

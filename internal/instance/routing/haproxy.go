@@ -40,11 +40,12 @@ func (s *service) endpoint(decide func(*wire.Snapshot) verdict, record func(drai
 		if from, err := netip.ParseAddrPort(r.RemoteAddr); err == nil && record != nil {
 			record(drain.Answer{To: from.Addr(), At: now, Accepts: v == serve})
 		}
-		if v == serve {
+		switch v { //nolint:exhaustive // the rest is down
+		case serve:
 			_, _ = w.Write([]byte(s.answer + "\n")) // fails only if the client has disconnected
-		} else if v == keep {
+		case keep:
 			http.Error(w, "no new connections", http.StatusNotFound)
-		} else {
+		default:
 			http.Error(w, "not serving", http.StatusServiceUnavailable)
 		}
 	})

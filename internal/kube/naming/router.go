@@ -21,8 +21,9 @@ const (
 	AppComponentRouter = "router"
 	// OwnerRouter owns the router's objects and its condition.
 	OwnerRouter = "mysql-operator/router"
-	// ContainerRouter is the container of a router pod, and ContainerHAProxy that of release 0.5.0.
-	ContainerRouter  = "router"
+	// ContainerRouter is the container of a router pod.
+	ContainerRouter = "router"
+	// ContainerHAProxy is that of release 0.5.0.
 	ContainerHAProxy = "haproxy"
 )
 

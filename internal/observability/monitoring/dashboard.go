@@ -93,7 +93,7 @@ func SharedDashboard() Dashboard {
 	selector := func(name, label, values string) Variable {
 		return Variable{Name: name, Type: "query", Label: label, Datasource: datasource(), Query: values, Refresh: refreshOnTimeChange, Sort: 1}
 	}
-	return dashboard("MySQL clusters", "keelson-mysql-clusters", rows(true),
+	return dashboard("MySQL clusters", "keelson-mysql-clusters", rows(Cluster{HasRouter: true}),
 		selector("namespace", "Namespace", "label_values(mysql_instance_up, namespace)"),
 		selector("cluster", "Cluster", `label_values(mysql_instance_up{namespace="${namespace}"}, mysql_keelson_dev_cluster)`))
 }
@@ -102,7 +102,7 @@ func SharedDashboard() Dashboard {
 // dashboards that share either.
 func (c Cluster) Dashboard() Dashboard {
 	const hidden = 2
-	return dashboard("MySQL "+c.id(), c.DashboardUID(), rows(c.HasRouter),
+	return dashboard("MySQL "+c.id(), c.DashboardUID(), rows(c),
 		Variable{Name: "namespace", Type: "constant", Query: c.Namespace, Hide: hidden},
 		Variable{Name: "cluster", Type: "constant", Query: c.Name, Hide: hidden})
 }

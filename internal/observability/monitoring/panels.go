@@ -38,7 +38,7 @@ type query struct{ expr, legend string }
 
 // rows returns the content of the dashboard. Every query has data on a healthy cluster that serves queries and has
 // backups, so that an empty panel points to a scrape problem.
-func rows(withRouter bool) []row {
+func rows(of Cluster) []row {
 	// Grafana replaces the variables.
 	c := Cluster{Namespace: "${namespace}", Name: "${cluster}"}
 	all := []row{
@@ -47,7 +47,7 @@ func rows(withRouter bool) []row {
 		{"Queries", c.queryPanels()},
 		{"Backups", c.backupPanels()},
 	}
-	if withRouter {
+	if of.HasRouter {
 		all = append(all, row{"Router", c.routerPanels()})
 	}
 	return all
