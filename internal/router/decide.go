@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/relay"
 )
 
 // Time is counted in ticks, so that a router that was paused does not take all instances for failed.
@@ -79,9 +80,9 @@ func (v *view) forReads(all []*view) use {
 
 // MaxSessions returns how many sessions fit into some memory, which is 0 if it is not limited.
 func MaxSessions(memory int64) int {
-	const least, most, own, perSession = 64, 8192, 16 << 20, 100 << 10
+	const least, most, own = 64, 8192, 16 << 20
 	if memory == 0 {
 		return most
 	}
-	return int(min(max((memory-own)/perSession, least), most))
+	return int(min(max((memory-own)/relay.SessionSize, least), most))
 }

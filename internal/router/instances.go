@@ -56,7 +56,7 @@ func (s *instances) lookUp(ctx context.Context) {
 		if cancel(); err == nil {
 			s.change(func() { s.found = found })
 		} else if !failed && ctx.Err() == nil {
-			s.Log.Error(err, "Failed to look up the instances")
+			s.Log.Info("Found no instance in DNS", "err", err.Error())
 		}
 		failed = err != nil
 	}

@@ -195,3 +195,11 @@ func (p *peer) Variables(ctx context.Context) (map[string]string, error) {
 	})
 	return reply.GetGlobal(), err
 }
+
+// Find implements relay.Instance.
+func (p *peer) Find(ctx context.Context, id uint32) (uint32, error) {
+	reply, err := ask(p, func(manager wire.RoutingClient) (*wire.FindSessionReply, error) {
+		return manager.FindSession(ctx, &wire.FindSessionRequest{Id: id})
+	})
+	return reply.GetId(), err
+}

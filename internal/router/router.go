@@ -48,9 +48,11 @@ type Listeners struct{ Writes, Reads, Probes, Metrics net.Listener }
 // Run serves until the context is canceled. It then closes the listeners, and each session between transactions.
 func Run(ctx context.Context, c Config, l Listeners) error {
 	s := &instances{Config: c, certificates: &certificates{dir: c.TLSDir}, peers: map[string]*peer{}}
-	metrics, places := routermetrics.New(c.MaxSessions), make(chan struct{}, c.MaxSessions)
-	s.writes = s.newRelay("writes", metrics, places, func() time.Duration { return holdTimeout })
-	s.reads = s.newRelay("reads", metrics, places, s.readsTimeout)
+	metrics, memory := routermetrics.New(c.MaxSessions), relay.NewMemory(c.MaxSessions)
+	s.writes = s.newRelay("writes", metrics, relay.Config{
+		Memory: memory, AdmitTimeout: func() time.Duration { return holdTimeout }, NoTarget: "the router knows no open primary; see the status of the cluster",
+	})
+	s.reads = s.newRelay("reads", metrics, relay.Config{Memory: memory, AdmitTimeout: s.readsTimeout, NoTarget: "no replica serves reads; use port 3306"})
 	if err := s.certificates.load(); err != nil {
 		return err
 	}
@@ -76,13 +78,12 @@ func Run(ctx context.Context, c Config, l Listeners) error {
 	return nil
 }
 
-func (s *instances) newRelay(name string, metrics *routermetrics.Metrics, places chan struct{}, admit func() time.Duration) (r *relay.Relay) {
+// newRelay adds the settings that both ports have.
+func (s *instances) newRelay(name string, metrics *routermetrics.Metrics, c relay.Config) (r *relay.Relay) {
 	port := metrics.Port(name, relay.Causes(), func() int { return r.Sessions() }, func() int { return r.Targets() })
-	r = relay.New(relay.Config{
-		TLS: s.certificates.forClients(), Places: places, HoldTimeout: holdTimeout, LoginTimeout: loginTimeout, AdmitTimeout: admit,
-		GracePeriod: gracePeriod, Moved: port.Moved, Closed: func(c relay.Cause) { port.Closed(string(c)) }, Waited: port.Waited,
-	})
-	return r
+	c.TLS, c.HoldTimeout, c.LoginTimeout, c.GracePeriod = s.certificates.forClients(), holdTimeout, loginTimeout, gracePeriod
+	c.Moved, c.Closed, c.Waited = port.Moved, func(cause relay.Cause) { port.Closed(string(cause)) }, port.Waited
+	return relay.New(c)
 }
 
 // accept returns when the listener is closed.
@@ -97,8 +98,9 @@ func accept(ctx context.Context, listener net.Listener, r *relay.Relay, log logr
 			continue
 		}
 		serving.Go(func() {
-			if cause, is := errors.AsType[relay.Cause](r.Serve(ctx, socket)); is && cause != relay.CauseStopping {
-				log.Info("Closed a session", "client", socket.RemoteAddr().String(), "cause", string(cause))
+			err := r.Serve(ctx, socket)
+			if cause, is := errors.AsType[relay.Cause](err); is && cause != relay.CauseStopping {
+				log.Info("Closed a session", "client", socket.RemoteAddr().String(), "router", socket.LocalAddr().String(), "err", err.Error())
 			}
 		})
 	}

@@ -259,17 +259,17 @@ func TestNetworkPolicyOpensNothingThatAnotherOneRestricts(t *testing.T) {
 	}
 	policy("egress", networkingv1.PolicyTypeEgress, nil)
 	policy("web", networkingv1.PolicyTypeIngress, map[string]string{"app": "web"})
-	expect("unrelated policies", "", naming.PortMySQL, naming.PortMetrics)
+	expect("unrelated policies", "", naming.PortMySQL, naming.PortBinlog, naming.PortMetrics)
 	one := policy("one", networkingv1.PolicyTypeIngress, map[string]string{naming.LabelRole: naming.RolePrimary})
 	expect("a policy for the primary", mysqlv1.ReasonOtherPolicy)
 	e.must(e.api.Delete(t.Context(), one))
-	expect("without it", "", naming.PortMySQL, naming.PortMetrics)
+	expect("without it", "", naming.PortMySQL, naming.PortBinlog, naming.PortMetrics)
 
 	earlier := fetch(e, "c", &networkingv1.NetworkPolicy{})
 	earlier.Annotations = nil // as release 0.5.0 wrote it
 	e.must(e.api.Update(t.Context(), earlier))
 	policy("deny", networkingv1.PolicyTypeIngress, nil)
-	expect("an existing cluster", mysqlv1.ReasonOpenToAllSources, naming.PortMySQL)
+	expect("an existing cluster", mysqlv1.ReasonOpenToAllSources, naming.PortMySQL, naming.PortBinlog)
 	e.editAndSettle(func(s *mysqlv1.MySQLClusterSpec) {
 		s.NetworkPolicy.Clients = []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": "shop"}}}}
 	})
@@ -285,16 +285,16 @@ func TestNetworkPolicyCanBeNarrowedAndDisabled(t *testing.T) {
 	peers := func(app string) []networkingv1.NetworkPolicyPeer {
 		return []networkingv1.NetworkPolicyPeer{{PodSelector: &metav1.LabelSelector{MatchLabels: map[string]string{"app": app}}}}
 	}
-	own := []int{naming.PortMySQL, naming.PortManager}
+	own := []int{naming.PortMySQL, naming.PortBinlog, naming.PortManager}
 	for _, test := range []struct {
 		spec mysqlv1.NetworkPolicySpec
 		want map[string][]int
 	}{
-		{mysqlv1.NetworkPolicySpec{}, map[string][]int{"app=other": {naming.PortMySQL, naming.PortMetrics}}},
+		{mysqlv1.NetworkPolicySpec{}, map[string][]int{"app=other": {naming.PortMySQL, naming.PortBinlog, naming.PortMetrics}}},
 		{mysqlv1.NetworkPolicySpec{Clients: peers("shop")}, map[string][]int{"app=other": {naming.PortMetrics}}},
-		{mysqlv1.NetworkPolicySpec{Metrics: peers("prometheus")}, map[string][]int{"app=other": {naming.PortMySQL}}},
+		{mysqlv1.NetworkPolicySpec{Metrics: peers("prometheus")}, map[string][]int{"app=other": {naming.PortMySQL, naming.PortBinlog}}},
 		{mysqlv1.NetworkPolicySpec{Clients: peers("shop"), Metrics: peers("prometheus")}, map[string][]int{
-			"app=other": nil, "app=shop": {naming.PortMySQL}, "app=prometheus": {naming.PortMetrics},
+			"app=other": nil, "app=shop": {naming.PortMySQL, naming.PortBinlog}, "app=prometheus": {naming.PortMetrics},
 			naming.LabelCluster + "=c": own, naming.LabelBackupOf + "=c": own, naming.LabelCluster + "=other": nil,
 		}},
 	} {

@@ -6,6 +6,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"slices"
 
 	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
@@ -46,6 +47,10 @@ func (f facts) condition() kube.Condition {
 		c.Status, c.Reason = metav1.ConditionTrue, mysqlv1.ReasonRouterAvailable
 		c.Message = fmt.Sprintf("%s accepts writes on port %d and reads on port %d",
 			naming.Router(f.cluster.Name), naming.PortRouterWrites, naming.PortRouterReads)
+		if !slices.ContainsFunc(f.instances, func(pod corev1.Pod) bool { return servesReads(&pod) }) {
+			c.Message = fmt.Sprintf("%s accepts writes on port %d; no replica serves reads on port %d",
+				naming.Router(f.cluster.Name), naming.PortRouterWrites, naming.PortRouterReads)
+		}
 		if f.runsHAProxy() {
 			c.Message += "; its pods run HAProxy, which moves no sessions and gets no changes, until the cluster is restarted"
 		}

@@ -185,6 +185,9 @@ func TestObjectsFollowTheSpec(t *testing.T) {
 	f.reconcile(`{"spec":{"networkPolicy":{"enabled":false}}}`, mysqlv1.ReasonRouterAvailable)
 	f.expectObjects(3)
 	f.expectReadyPods(1)
+	if got := meta.FindStatusCondition(f.cluster.Status.Conditions, string(mysqlv1.ConditionRouterReady)).Message; !strings.Contains(got, "no replica serves reads") {
+		t.Errorf("the message is %q", got)
+	}
 	f.reconcile(`{"spec":{"networkPolicy":null,"router":{"maxReplicas":3}}}`, mysqlv1.ReasonRouterAvailable)
 	f.expectObjects(6)
 	f.reconcile(`{"metadata":{"annotations":{"`+naming.AnnotationPaused+`":"true"}},"spec":{"router":null}}`, mysqlv1.ReasonRouterAvailable)

@@ -51,7 +51,8 @@ func (c Config) Run(ctx context.Context, env component.Env) error {
 	}
 	r := relay.New(relay.Config{
 		TLS:    &tls.Config{MinVersion: tls.VersionTLS12, GetCertificate: func(*tls.ClientHelloInfo) (*tls.Certificate, error) { return env.Certificate() }},
-		Places: make(chan struct{}, maxSessions), LoginTimeout: loginTimeout, AdmitTimeout: func() time.Duration { return admitTimeout },
+		Memory: relay.NewMemory(maxSessions), NoTarget: "this instance is not the open primary; connect again",
+		LoginTimeout: loginTimeout, AdmitTimeout: func() time.Duration { return admitTimeout },
 		Moved: func() {}, Closed: func(relay.Cause) {}, Waited: func(time.Duration) {},
 		Admit: c.admit, Dump: passDump,
 	})
@@ -140,3 +141,6 @@ func (*primary) Inspect(context.Context, []uint32) (map[uint32]*sessions.State, 
 func (*primary) Variables(context.Context) (map[string]string, error) {
 	return nil, errors.ErrUnsupported
 }
+
+// Find implements relay.Instance. The port has no other relay.
+func (*primary) Find(context.Context, uint32) (uint32, error) { return 0, errors.ErrUnsupported }

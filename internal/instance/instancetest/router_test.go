@@ -45,6 +45,7 @@ func TestRouter(t *testing.T) {
 		{"a crash during a move is a failover", crashDuringAMove},
 		{"the sessions of a frozen instance are closed", frozenInstanceLosesSessions},
 		{"MySQL decides each login", routedLogins},
+		{"a query is canceled through another router", cancelThroughAnotherRouter},
 		{"the user's certificate is presented", routerPresentsUserCertificate},
 	})
 }
@@ -379,6 +380,16 @@ func routedLogins(w *world) {
 	if w.must(err); strings.Contains(string(log)+r.metrics(), secret) {
 		w.t.Error("the router has shown a password")
 	}
+}
+
+func cancelThroughAnotherRouter(w *world) {
+	r, other := w.startRouter(), w.startRouter()
+	victim, killer := r.session(r.Writes), other.session(other.Writes)
+	id := w.answer(victim, "SELECT ATTR_VALUE FROM performance_schema.session_account_connect_attrs "+
+		"WHERE ORDINAL_POSITION = 0 AND PROCESSLIST_ID = CONNECTION_ID()")
+	_, err := killer.ExecContext(w.t.Context(), "KILL "+id)
+	w.must(err)
+	w.eventually("the session has ended", func() bool { return victim.PingContext(w.t.Context()) != nil })
 }
 
 func routerPresentsUserCertificate(w *world) {

@@ -67,7 +67,7 @@ func read[T any](ctx context.Context, s *service, from func(context.Context, ses
 	if db == nil || env == nil {
 		return result, status.Error(codes.Unavailable, "the manager is starting")
 	}
-	ctx, cancel := context.WithTimeout(ctx, readTimeout)
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), readTimeout) // a canceled query would cost the pool its connection
 	defer cancel()
 	if result, err = from(ctx, sessions.Reader{DB: db}); err != nil {
 		env.Log.Error(err, "Failed to read the state of the router's sessions")
@@ -102,5 +102,13 @@ func (s *service) ListVariables(ctx context.Context, _ *wire.ListVariablesReques
 	return read(ctx, s, func(ctx context.Context, r sessions.Reader) (*wire.ListVariablesReply, error) {
 		global, err := r.Variables(ctx)
 		return &wire.ListVariablesReply{Global: global}, err
+	})
+}
+
+// FindSession implements wire.RoutingServer.
+func (s *service) FindSession(ctx context.Context, request *wire.FindSessionRequest) (*wire.FindSessionReply, error) {
+	return read(ctx, s, func(ctx context.Context, r sessions.Reader) (*wire.FindSessionReply, error) {
+		id, err := r.Find(ctx, request.GetId())
+		return &wire.FindSessionReply{Id: id}, err
 	})
 }

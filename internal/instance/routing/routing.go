@@ -40,7 +40,7 @@ func New(paths layout.Paths, namespace, cluster string, routers *drain.Routers, 
 		Name:      "routing",
 		Component: s,
 		Services: []server.Service{{Desc: &wire.Routing_ServiceDesc, Impl: s, Callers: map[string][]string{
-			"SetReads": {naming.IdentityOperator}, "Guide": router, "InspectSessions": router, "ListVariables": router,
+			"SetReads": {naming.IdentityOperator}, "Guide": router, "InspectSessions": router, "ListVariables": router, "FindSession": router,
 		}}},
 		Endpoints: map[string]http.Handler{
 			naming.RoleEndpointPrimary: s.endpoint(forWrites, routers.Record),

@@ -616,6 +616,94 @@ func (x *SessionState) GetUserVariables() []string {
 	return nil
 }
 
+type FindSessionRequest struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint32                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"` // that a router has given it
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FindSessionRequest) Reset() {
+	*x = FindSessionRequest{}
+	mi := &file_routing_proto_msgTypes[9]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FindSessionRequest) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FindSessionRequest) ProtoMessage() {}
+
+func (x *FindSessionRequest) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[9]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FindSessionRequest.ProtoReflect.Descriptor instead.
+func (*FindSessionRequest) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{9}
+}
+
+func (x *FindSessionRequest) GetId() uint32 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
+type FindSessionReply struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Id            uint32                 `protobuf:"varint,1,opt,name=id,proto3" json:"id,omitempty"` // in mysqld, or 0
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *FindSessionReply) Reset() {
+	*x = FindSessionReply{}
+	mi := &file_routing_proto_msgTypes[10]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *FindSessionReply) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*FindSessionReply) ProtoMessage() {}
+
+func (x *FindSessionReply) ProtoReflect() protoreflect.Message {
+	mi := &file_routing_proto_msgTypes[10]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use FindSessionReply.ProtoReflect.Descriptor instead.
+func (*FindSessionReply) Descriptor() ([]byte, []int) {
+	return file_routing_proto_rawDescGZIP(), []int{10}
+}
+
+func (x *FindSessionReply) GetId() uint32 {
+	if x != nil {
+		return x.Id
+	}
+	return 0
+}
+
 type ListVariablesRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -624,7 +712,7 @@ type ListVariablesRequest struct {
 
 func (x *ListVariablesRequest) Reset() {
 	*x = ListVariablesRequest{}
-	mi := &file_routing_proto_msgTypes[9]
+	mi := &file_routing_proto_msgTypes[11]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -636,7 +724,7 @@ func (x *ListVariablesRequest) String() string {
 func (*ListVariablesRequest) ProtoMessage() {}
 
 func (x *ListVariablesRequest) ProtoReflect() protoreflect.Message {
-	mi := &file_routing_proto_msgTypes[9]
+	mi := &file_routing_proto_msgTypes[11]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -649,7 +737,7 @@ func (x *ListVariablesRequest) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListVariablesRequest.ProtoReflect.Descriptor instead.
 func (*ListVariablesRequest) Descriptor() ([]byte, []int) {
-	return file_routing_proto_rawDescGZIP(), []int{9}
+	return file_routing_proto_rawDescGZIP(), []int{11}
 }
 
 type ListVariablesReply struct {
@@ -661,7 +749,7 @@ type ListVariablesReply struct {
 
 func (x *ListVariablesReply) Reset() {
 	*x = ListVariablesReply{}
-	mi := &file_routing_proto_msgTypes[10]
+	mi := &file_routing_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -673,7 +761,7 @@ func (x *ListVariablesReply) String() string {
 func (*ListVariablesReply) ProtoMessage() {}
 
 func (x *ListVariablesReply) ProtoReflect() protoreflect.Message {
-	mi := &file_routing_proto_msgTypes[10]
+	mi := &file_routing_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -686,7 +774,7 @@ func (x *ListVariablesReply) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use ListVariablesReply.ProtoReflect.Descriptor instead.
 func (*ListVariablesReply) Descriptor() ([]byte, []int) {
-	return file_routing_proto_rawDescGZIP(), []int{10}
+	return file_routing_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *ListVariablesReply) GetGlobal() map[string]string {
@@ -732,7 +820,11 @@ const file_routing_proto_rawDesc = "" +
 	"\x10temporary_tables\x18\x03 \x01(\bR\x0ftemporaryTables\x12)\n" +
 	"\x10named_statements\x18\x04 \x01(\bR\x0fnamedStatements\x12%\n" +
 	"\x0eresource_group\x18\x05 \x01(\bR\rresourceGroup\x12%\n" +
-	"\x0euser_variables\x18\x06 \x03(\tR\ruserVariables\"\x16\n" +
+	"\x0euser_variables\x18\x06 \x03(\tR\ruserVariables\"$\n" +
+	"\x12FindSessionRequest\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\rR\x02id\"\"\n" +
+	"\x10FindSessionReply\x12\x0e\n" +
+	"\x02id\x18\x01 \x01(\rR\x02id\"\x16\n" +
 	"\x14ListVariablesRequest\"\x98\x01\n" +
 	"\x12ListVariablesReply\x12G\n" +
 	"\x06global\x18\x01 \x03(\v2/.keelson.wire.v1.ListVariablesReply.GlobalEntryR\x06global\x1a9\n" +
@@ -747,12 +839,13 @@ const file_routing_proto_rawDesc = "" +
 	"\bMoveStep\x12\x19\n" +
 	"\x15MOVE_STEP_UNSPECIFIED\x10\x00\x12\x15\n" +
 	"\x11MOVE_STEP_PREPARE\x10\x01\x12\x12\n" +
-	"\x0eMOVE_STEP_HOLD\x10\x022\xde\x02\n" +
+	"\x0eMOVE_STEP_HOLD\x10\x022\xb5\x03\n" +
 	"\aRouting\x12L\n" +
 	"\bSetReads\x12 .keelson.wire.v1.SetReadsRequest\x1a\x1e.keelson.wire.v1.SetReadsReply\x12E\n" +
 	"\x05Guide\x12\x1d.keelson.wire.v1.RouterReport\x1a\x19.keelson.wire.v1.Guidance(\x010\x01\x12a\n" +
 	"\x0fInspectSessions\x12'.keelson.wire.v1.InspectSessionsRequest\x1a%.keelson.wire.v1.InspectSessionsReply\x12[\n" +
-	"\rListVariables\x12%.keelson.wire.v1.ListVariablesRequest\x1a#.keelson.wire.v1.ListVariablesReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
+	"\rListVariables\x12%.keelson.wire.v1.ListVariablesRequest\x1a#.keelson.wire.v1.ListVariablesReply\x12U\n" +
+	"\vFindSession\x12#.keelson.wire.v1.FindSessionRequest\x1a!.keelson.wire.v1.FindSessionReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"
 
 var (
 	file_routing_proto_rawDescOnce sync.Once
@@ -767,7 +860,7 @@ func file_routing_proto_rawDescGZIP() []byte {
 }
 
 var file_routing_proto_enumTypes = make([]protoimpl.EnumInfo, 2)
-var file_routing_proto_msgTypes = make([]protoimpl.MessageInfo, 13)
+var file_routing_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_routing_proto_goTypes = []any{
 	(Verdict)(0),                   // 0: keelson.wire.v1.Verdict
 	(MoveStep)(0),                  // 1: keelson.wire.v1.MoveStep
@@ -780,10 +873,12 @@ var file_routing_proto_goTypes = []any{
 	(*InspectSessionsRequest)(nil), // 8: keelson.wire.v1.InspectSessionsRequest
 	(*InspectSessionsReply)(nil),   // 9: keelson.wire.v1.InspectSessionsReply
 	(*SessionState)(nil),           // 10: keelson.wire.v1.SessionState
-	(*ListVariablesRequest)(nil),   // 11: keelson.wire.v1.ListVariablesRequest
-	(*ListVariablesReply)(nil),     // 12: keelson.wire.v1.ListVariablesReply
-	nil,                            // 13: keelson.wire.v1.InspectSessionsReply.StatesEntry
-	nil,                            // 14: keelson.wire.v1.ListVariablesReply.GlobalEntry
+	(*FindSessionRequest)(nil),     // 11: keelson.wire.v1.FindSessionRequest
+	(*FindSessionReply)(nil),       // 12: keelson.wire.v1.FindSessionReply
+	(*ListVariablesRequest)(nil),   // 13: keelson.wire.v1.ListVariablesRequest
+	(*ListVariablesReply)(nil),     // 14: keelson.wire.v1.ListVariablesReply
+	nil,                            // 15: keelson.wire.v1.InspectSessionsReply.StatesEntry
+	nil,                            // 16: keelson.wire.v1.ListVariablesReply.GlobalEntry
 }
 var file_routing_proto_depIdxs = []int32{
 	5,  // 0: keelson.wire.v1.Guidance.route:type_name -> keelson.wire.v1.Route
@@ -792,19 +887,21 @@ var file_routing_proto_depIdxs = []int32{
 	6,  // 3: keelson.wire.v1.Route.move:type_name -> keelson.wire.v1.Move
 	1,  // 4: keelson.wire.v1.Move.step:type_name -> keelson.wire.v1.MoveStep
 	6,  // 5: keelson.wire.v1.RouterReport.finished:type_name -> keelson.wire.v1.Move
-	13, // 6: keelson.wire.v1.InspectSessionsReply.states:type_name -> keelson.wire.v1.InspectSessionsReply.StatesEntry
-	14, // 7: keelson.wire.v1.ListVariablesReply.global:type_name -> keelson.wire.v1.ListVariablesReply.GlobalEntry
+	15, // 6: keelson.wire.v1.InspectSessionsReply.states:type_name -> keelson.wire.v1.InspectSessionsReply.StatesEntry
+	16, // 7: keelson.wire.v1.ListVariablesReply.global:type_name -> keelson.wire.v1.ListVariablesReply.GlobalEntry
 	10, // 8: keelson.wire.v1.InspectSessionsReply.StatesEntry.value:type_name -> keelson.wire.v1.SessionState
 	2,  // 9: keelson.wire.v1.Routing.SetReads:input_type -> keelson.wire.v1.SetReadsRequest
 	7,  // 10: keelson.wire.v1.Routing.Guide:input_type -> keelson.wire.v1.RouterReport
 	8,  // 11: keelson.wire.v1.Routing.InspectSessions:input_type -> keelson.wire.v1.InspectSessionsRequest
-	11, // 12: keelson.wire.v1.Routing.ListVariables:input_type -> keelson.wire.v1.ListVariablesRequest
-	3,  // 13: keelson.wire.v1.Routing.SetReads:output_type -> keelson.wire.v1.SetReadsReply
-	4,  // 14: keelson.wire.v1.Routing.Guide:output_type -> keelson.wire.v1.Guidance
-	9,  // 15: keelson.wire.v1.Routing.InspectSessions:output_type -> keelson.wire.v1.InspectSessionsReply
-	12, // 16: keelson.wire.v1.Routing.ListVariables:output_type -> keelson.wire.v1.ListVariablesReply
-	13, // [13:17] is the sub-list for method output_type
-	9,  // [9:13] is the sub-list for method input_type
+	13, // 12: keelson.wire.v1.Routing.ListVariables:input_type -> keelson.wire.v1.ListVariablesRequest
+	11, // 13: keelson.wire.v1.Routing.FindSession:input_type -> keelson.wire.v1.FindSessionRequest
+	3,  // 14: keelson.wire.v1.Routing.SetReads:output_type -> keelson.wire.v1.SetReadsReply
+	4,  // 15: keelson.wire.v1.Routing.Guide:output_type -> keelson.wire.v1.Guidance
+	9,  // 16: keelson.wire.v1.Routing.InspectSessions:output_type -> keelson.wire.v1.InspectSessionsReply
+	14, // 17: keelson.wire.v1.Routing.ListVariables:output_type -> keelson.wire.v1.ListVariablesReply
+	12, // 18: keelson.wire.v1.Routing.FindSession:output_type -> keelson.wire.v1.FindSessionReply
+	14, // [14:19] is the sub-list for method output_type
+	9,  // [9:14] is the sub-list for method input_type
 	9,  // [9:9] is the sub-list for extension type_name
 	9,  // [9:9] is the sub-list for extension extendee
 	0,  // [0:9] is the sub-list for field type_name
@@ -821,7 +918,7 @@ func file_routing_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_routing_proto_rawDesc), len(file_routing_proto_rawDesc)),
 			NumEnums:      2,
-			NumMessages:   13,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   1,
 		},

@@ -27,6 +27,7 @@ const (
 	Routing_Guide_FullMethodName           = "/keelson.wire.v1.Routing/Guide"
 	Routing_InspectSessions_FullMethodName = "/keelson.wire.v1.Routing/InspectSessions"
 	Routing_ListVariables_FullMethodName   = "/keelson.wire.v1.Routing/ListVariables"
+	Routing_FindSession_FullMethodName     = "/keelson.wire.v1.Routing/FindSession"
 )
 
 // RoutingClient is the client API for Routing service.
@@ -41,9 +42,10 @@ type RoutingClient interface {
 	// Guide tells a router pod what to do with the instance. The router answers each message, and reports each step of a
 	// move at once. Caller: router.
 	Guide(ctx context.Context, opts ...grpc.CallOption) (grpc.BidiStreamingClient[RouterReport, Guidance], error)
-	// InspectSessions and ListVariables return what a session cannot read about itself. Caller: router.
+	// InspectSessions, ListVariables and FindSession return what a session cannot read about itself. Caller: router.
 	InspectSessions(ctx context.Context, in *InspectSessionsRequest, opts ...grpc.CallOption) (*InspectSessionsReply, error)
 	ListVariables(ctx context.Context, in *ListVariablesRequest, opts ...grpc.CallOption) (*ListVariablesReply, error)
+	FindSession(ctx context.Context, in *FindSessionRequest, opts ...grpc.CallOption) (*FindSessionReply, error)
 }
 
 type routingClient struct {
@@ -97,6 +99,16 @@ func (c *routingClient) ListVariables(ctx context.Context, in *ListVariablesRequ
 	return out, nil
 }
 
+func (c *routingClient) FindSession(ctx context.Context, in *FindSessionRequest, opts ...grpc.CallOption) (*FindSessionReply, error) {
+	cOpts := append([]grpc.CallOption{grpc.StaticMethod()}, opts...)
+	out := new(FindSessionReply)
+	err := c.cc.Invoke(ctx, Routing_FindSession_FullMethodName, in, out, cOpts...)
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
 // RoutingServer is the server API for Routing service.
 // All implementations must embed UnimplementedRoutingServer
 // for forward compatibility.
@@ -109,9 +121,10 @@ type RoutingServer interface {
 	// Guide tells a router pod what to do with the instance. The router answers each message, and reports each step of a
 	// move at once. Caller: router.
 	Guide(grpc.BidiStreamingServer[RouterReport, Guidance]) error
-	// InspectSessions and ListVariables return what a session cannot read about itself. Caller: router.
+	// InspectSessions, ListVariables and FindSession return what a session cannot read about itself. Caller: router.
 	InspectSessions(context.Context, *InspectSessionsRequest) (*InspectSessionsReply, error)
 	ListVariables(context.Context, *ListVariablesRequest) (*ListVariablesReply, error)
+	FindSession(context.Context, *FindSessionRequest) (*FindSessionReply, error)
 	mustEmbedUnimplementedRoutingServer()
 }
 
@@ -133,6 +146,9 @@ func (UnimplementedRoutingServer) InspectSessions(context.Context, *InspectSessi
 }
 func (UnimplementedRoutingServer) ListVariables(context.Context, *ListVariablesRequest) (*ListVariablesReply, error) {
 	return nil, status.Error(codes.Unimplemented, "method ListVariables not implemented")
+}
+func (UnimplementedRoutingServer) FindSession(context.Context, *FindSessionRequest) (*FindSessionReply, error) {
+	return nil, status.Error(codes.Unimplemented, "method FindSession not implemented")
 }
 func (UnimplementedRoutingServer) mustEmbedUnimplementedRoutingServer() {}
 func (UnimplementedRoutingServer) testEmbeddedByValue()                 {}
@@ -216,6 +232,24 @@ func _Routing_ListVariables_Handler(srv interface{}, ctx context.Context, dec fu
 	return interceptor(ctx, in, info, handler)
 }
 
+func _Routing_FindSession_Handler(srv interface{}, ctx context.Context, dec func(interface{}) error, interceptor grpc.UnaryServerInterceptor) (interface{}, error) {
+	in := new(FindSessionRequest)
+	if err := dec(in); err != nil {
+		return nil, err
+	}
+	if interceptor == nil {
+		return srv.(RoutingServer).FindSession(ctx, in)
+	}
+	info := &grpc.UnaryServerInfo{
+		Server:     srv,
+		FullMethod: Routing_FindSession_FullMethodName,
+	}
+	handler := func(ctx context.Context, req interface{}) (interface{}, error) {
+		return srv.(RoutingServer).FindSession(ctx, req.(*FindSessionRequest))
+	}
+	return interceptor(ctx, in, info, handler)
+}
+
 // Routing_ServiceDesc is the grpc.ServiceDesc for Routing service.
 // It's only intended for direct use with grpc.RegisterService,
 // and not to be introspected or modified (even as a copy)
@@ -234,6 +268,10 @@ var Routing_ServiceDesc = grpc.ServiceDesc{
 		{
 			MethodName: "ListVariables",
 			Handler:    _Routing_ListVariables_Handler,
+		},
+		{
+			MethodName: "FindSession",
+			Handler:    _Routing_FindSession_Handler,
 		},
 	},
 	Streams: []grpc.StreamDesc{

@@ -45,6 +45,7 @@ func (s *session) attach(ctx context.Context) error {
 		return err
 	}
 	s.parked, s.hasMoved = nil, true
+	s.reserveParked(0)
 	s.resume()
 	s.relay.config.Moved()
 	return nil

@@ -200,7 +200,8 @@ func (s *session) unlock() {
 // finish unlocks a session, or ends it for an error. It reports whether there is nothing to attach.
 func (s *session) finish(err error) bool {
 	if err != nil {
-		s.end(err)
+		s.client.Sequence = 1 // the client reads the error as the answer to its next command
+		s.end(s.explain(err))
 		s.sending.Unlock()
 		return true
 	}

@@ -4,6 +4,7 @@ package relay
 
 import (
 	"bytes"
+	"context"
 	"encoding/binary"
 	"slices"
 
@@ -46,14 +47,14 @@ func (x *exchange) see(piece []byte) {
 }
 
 // adapt notes the beginning of a command of some size, and returns it as the server must get it.
-func (s *session) adapt(x *exchange, prefix []byte, size int) ([]byte, error) {
+func (s *session) adapt(ctx context.Context, x *exchange, prefix []byte, size int) ([]byte, error) {
 	switch x.command {
 	case protocol.CommandQuery:
-		return s.adaptQuery(x, prefix, size)
+		return s.adaptQuery(ctx, x, prefix, size), nil
 	case protocol.CommandKill:
-		return s.adaptKill(prefix)
+		return s.adaptKill(ctx, prefix), nil
 	case protocol.CommandPrepare:
-		x.room = maxStatementText - s.state.textSize
+		x.room = s.reserveText(size)
 		x.see(prefix[1:])
 	case protocol.CommandInitDB, protocol.CommandSetOption:
 		x.argument = bytes.Clone(prefix[1:])
@@ -63,15 +64,15 @@ func (s *session) adapt(x *exchange, prefix []byte, size int) ([]byte, error) {
 	return prefix, nil
 }
 
-func (s *session) adaptQuery(x *exchange, prefix []byte, size int) ([]byte, error) {
+func (s *session) adaptQuery(ctx context.Context, x *exchange, prefix []byte, size int) []byte {
 	text, isPlain := bytes.CutPrefix(prefix[1:], []byte(s.server.queryPrefix()))
 	x.words.hasAttributes = !isPlain
 	x.see(prefix[1:])
 	if !isPlain || len(prefix) < size || x.words.end()&(saysUse|saysKill) == 0 {
-		return prefix, nil
+		return prefix
 	}
 	x.argument = bytes.Clone(text)
-	return s.adaptKillStatement(prefix, string(text))
+	return s.adaptKillStatement(ctx, prefix, string(text))
 }
 
 func (s *session) adaptStatement(x *exchange, prefix []byte, size int) ([]byte, error) {

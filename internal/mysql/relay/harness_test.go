@@ -53,6 +53,7 @@ type instance struct {
 	sessions.Reader
 
 	address string
+	from    net.Addr
 	// beforeInspect, unless it is nil, is called by Inspect.
 	beforeInspect func()
 }
@@ -70,7 +71,7 @@ func (i *instance) Dial(ctx context.Context) (net.Conn, *tls.Config, error) {
 	if filepath.IsAbs(i.address) {
 		network = "unix"
 	}
-	socket, err := new(net.Dialer).DialContext(ctx, network, i.address)
+	socket, err := (&net.Dialer{LocalAddr: i.from}).DialContext(ctx, network, i.address)
 	return socket, &tls.Config{InsecureSkipVerify: true}, err
 }
 
@@ -113,7 +114,7 @@ func serveOn(t *testing.T, listener net.Listener, edits ...func(*Config)) *route
 	must(t, err)
 	r := &router{t: t, closed: make(chan Cause, 10_000)}
 	config := Config{
-		TLS: &tls.Config{Certificates: []tls.Certificate{certificate}}, Places: make(chan struct{}, 5000), HoldTimeout: waitTimeout, LoginTimeout: waitTimeout,
+		TLS: &tls.Config{Certificates: []tls.Certificate{certificate}}, Memory: NewMemory(5000), HoldTimeout: waitTimeout, LoginTimeout: waitTimeout,
 		AdmitTimeout: func() time.Duration { return waitTimeout }, Waited: func(time.Duration) {},
 		Moved: func() { r.moved.Add(1) }, Closed: func(c Cause) { r.closed <- c },
 	}

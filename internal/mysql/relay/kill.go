@@ -3,6 +3,8 @@
 package relay
 
 import (
+	"cmp"
+	"context"
 	"encoding/binary"
 	"fmt"
 	"math/rand/v2"
@@ -15,12 +17,8 @@ import (
 // This file lets a driver cancel a query with the ID from its greeting. A server's ID would name another session after
 // a move, so the greeting has one of the relay.
 
-const (
-	// firstID is above the IDs of a server, which counts its connections. All IDs fit a signed integer of 32 bits.
-	firstID = 1 << 30
-	// idAttribute is the connection attribute by which another relay finds the session.
-	idAttribute = "_router_connection_id"
-)
+// firstID is above the IDs of a server, which counts its connections. All IDs fit a signed integer of 32 bits.
+const firstID = 1 << 30
 
 func newID() uint32 { return firstID + rand.Uint32N(firstID) } //nolint:gosec // the server checks who may kill
 
@@ -41,44 +39,32 @@ func (r *Relay) serverIDOn(i Instance, id uint32) uint32 {
 }
 
 // resolve returns the server's ID for one of a relay. If there is none, the ID stays, and the server does not know it.
-func (s *session) resolve(id uint32) (uint32, error) {
+func (s *session) resolve(ctx context.Context, id uint32) uint32 {
 	if id < firstID {
-		return id, nil
+		return id
 	} else if own := s.relay.serverIDOn(s.server.instance, id); own != 0 {
-		return own, nil
+		return own
 	}
-	s.pause()
-	defer s.resume()
-	limit(s.server.Stream, moveTimeout)
-	s.state.stale |= readsFoundRows
-	a, err := s.server.query(fmt.Sprintf(`SELECT CAST(PROCESSLIST_ID AS BINARY) FROM performance_schema.session_account_connect_attrs
-		WHERE ATTR_NAME = _utf8mb4 '%s' AND ATTR_VALUE = _utf8mb4 '%d' LIMIT 2`, idAttribute, id))
-	if err != nil && !isLasting(err) {
-		return 0, err
-	} else if a.rows == 1 {
-		if found, err := strconv.ParseUint(string(a.row[0]), 10, 32); err == nil {
-			return uint32(found), nil
-		}
-	}
-	return id, nil
+	ctx, cancel := context.WithTimeout(ctx, moveTimeout)
+	defer cancel()
+	found, _ := s.server.instance.Find(ctx, id) // the client gets the server's error
+	return cmp.Or(found, id)
 }
 
-func (s *session) adaptKill(command []byte) ([]byte, error) {
+func (s *session) adaptKill(ctx context.Context, command []byte) []byte {
 	f := protocol.NewFields(command[1:])
-	id, err := s.resolve(f.Uint32())
-	if f.Err() == nil {
+	if id := s.resolve(ctx, f.Uint32()); f.Err() == nil {
 		binary.LittleEndian.PutUint32(command[1:], id)
 	}
-	return command, err
+	return command
 }
 
-func (s *session) adaptKillStatement(command []byte, text string) ([]byte, error) {
+func (s *session) adaptKillStatement(ctx context.Context, command []byte, text string) []byte {
 	verb, id := parseKill(text)
 	if id < firstID {
-		return command, nil
+		return command
 	}
-	id, err := s.resolve(id)
-	return append([]byte{protocol.CommandQuery}, s.server.queryArgument(fmt.Sprintf("%s %d", verb, id))...), err
+	return append([]byte{protocol.CommandQuery}, s.server.queryArgument(fmt.Sprintf("%s %d", verb, s.resolve(ctx, id)))...)
 }
 
 // parseKill returns the ID 0 unless the text is one KILL statement with a number.

@@ -16,6 +16,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sessions"
 )
 
 const (
@@ -39,7 +40,7 @@ func (s *session) logIn(ctx context.Context) error {
 	err := s.connect(ctx, timeout, func(*server) error { return nil })
 	stop()
 	if s.relay.noteWait(began); errors.Is(err, CauseNoTarget) {
-		err = refusal(errorShutdown, "No server has accepted the connection within %s; see the status of the cluster", timeout)
+		err = refusal(errorShutdown, "No server has accepted the connection within %s: %s", timeout, s.relay.config.NoTarget)
 	}
 	if err != nil {
 		return s.refuse(err)
@@ -119,7 +120,7 @@ func (s *session) greet(ctx context.Context) (hello protocol.Hello, _ error) {
 // withID puts the ID first, because the Performance Schema truncates long attributes.
 func (s *session) withID(hello protocol.Hello) protocol.Hello {
 	if hello.Capabilities.Has(protocol.PluginAuth) {
-		own := protocol.AppendText(protocol.AppendText(nil, idAttribute), strconv.FormatUint(uint64(s.id), 10))
+		own := protocol.AppendText(protocol.AppendText(nil, sessions.IDAttribute), strconv.FormatUint(uint64(s.id), 10))
 		hello.Capabilities, hello.Attributes = hello.Capabilities|protocol.WithAttributes, append(own, hello.Attributes...)
 	}
 	return hello

@@ -5,6 +5,7 @@ package relay
 import (
 	"bytes"
 	"context"
+	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -48,7 +49,7 @@ func (s *session) park(ctx context.Context, d *drain) error {
 	}
 	s.pause()
 	parked := &snapshot{drain: d, settings: settings{variables: known}}
-	if err := parked.read(s.server, userVariables); err != nil {
+	if err := parked.read(s, userVariables); err != nil {
 		return err
 	} else if s.state.seen&setsTransaction != 0 && parked.readNextTransaction(ctx, s.server) != nil {
 		return CauseUnknown
@@ -81,11 +82,15 @@ func (s *session) check(ctx context.Context, d *drain) (userVariables []string, 
 
 // read returns a Cause. Results in a character set that does not extend ASCII show the hidden one of a numeric
 // variable.
-func (p *snapshot) read(b *server, userVariables []string) error {
+func (p *snapshot) read(s *session, userVariables []string) error {
 	p.drain.querying <- struct{}{}
 	defer func() { <-p.drain.querying }()
-	limit(b.Stream, moveTimeout)
-	if p.readPrevious(b) != nil || p.readRest(b, userVariables) != nil {
+	limit(s.server.Stream, moveTimeout)
+	if p.readPrevious(s.server) != nil {
+		return CauseUnknown
+	} else if err := p.readRest(s, userVariables); errors.Is(err, protocol.ErrTooLarge) {
+		return CauseUserVariable
+	} else if err != nil {
 		return CauseUnknown
 	}
 	if len(userVariables) > 0 && slices.Contains([]string{`"ucs2"`, `"utf16"`, `"utf16le"`, `"utf32"`}, p.settings.value("character_set_results")) {
@@ -111,8 +116,10 @@ func (p *snapshot) readPrevious(b *server) (err error) {
 
 // readRest changes settings of the session, which is about to end. A timestamp is fixed if two statements have the
 // same.
-func (p *snapshot) readRest(b *server, userVariables []string) error {
-	const own = 5
+func (p *snapshot) readRest(s *session, userVariables []string) error {
+	// A value is kept in hexadecimal, and copied twice when it is restored.
+	const own, expansion = 5, 6
+	b := s.server
 	before, err := p.stopConversions(b)
 	if err != nil {
 		return err
@@ -125,6 +132,13 @@ func (p *snapshot) readRest(b *server, userVariables []string) error {
 	a, err := b.selectRow(strings.Join(list, ", "), own+userVariableColumns*len(userVariables))
 	if err != nil {
 		return err
+	}
+	size := 0
+	for _, value := range a.row[own:] {
+		size += expansion * len(value)
+	}
+	if !s.reserveParked(size) {
+		return protocol.ErrTooLarge
 	}
 	p.user, p.roles, p.database, p.executed = string(a.row[1]), string(a.row[2]), string(a.row[3]), bytes.Clone(a.row[4])
 	if before == string(a.row[0]) {

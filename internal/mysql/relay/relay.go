@@ -9,6 +9,7 @@ import (
 	"crypto/rsa"
 	"crypto/tls"
 	"errors"
+	"fmt"
 	"net"
 	"slices"
 	"sync"
@@ -26,14 +27,17 @@ type Instance interface {
 	// Inspect and Variables are those of sessions.Reader. Only a drain calls them.
 	Inspect(ctx context.Context, ids []uint32) (map[uint32]*sessions.State, error)
 	Variables(ctx context.Context) (map[string]string, error)
+	// Find is that of sessions.Reader, for a KILL of another relay's session.
+	Find(ctx context.Context, id uint32) (uint32, error)
 }
 
 // Config has the settings of a Relay.
 type Config struct {
 	// TLS is for the clients' side.
-	TLS *tls.Config
-	// Places holds a value for each session, so its capacity is their limit. Relays may share it.
-	Places chan struct{}
+	TLS    *tls.Config
+	Memory *Memory
+	// NoTarget tells a new client why there is none.
+	NoTarget string
 	// HoldTimeout is how long a parked session waits for a target, and AdmitTimeout a new one. LoginTimeout begins when it
 	// has one.
 	HoldTimeout, LoginTimeout time.Duration
@@ -119,13 +123,13 @@ func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
 		spawn: func(work func(context.Context)) { go work(ctx) },
 	}
 	if !r.admit(s) {
-		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this port accepts %d", cap(r.config.Places)))
+		return s.refuse(refusal(errorTooManyConnections, "Too many connections: this port accepts %d, or fewer with many prepared statements", r.config.Memory.most))
 	}
 	defer r.remove(s)
 	err := s.serve(ctx)
 	if cause, is := errors.AsType[Cause](errors.Join(context.Cause(ctx), err)); is {
 		r.config.Closed(cause)
-		return cause
+		return fmt.Errorf("user %q: %w", s.account.hello.User, cause)
 	} else if _, is := errors.AsType[protocol.ServerError](err); is {
 		return err
 	}
@@ -134,9 +138,7 @@ func (r *Relay) Serve(ctx context.Context, socket net.Conn) error {
 
 // admit gives the session an ID that no server uses.
 func (r *Relay) admit(s *session) bool {
-	select {
-	case r.config.Places <- struct{}{}:
-	default:
+	if !r.config.Memory.admit(&s.share) {
 		return false
 	}
 	r.mu.Lock()
@@ -153,7 +155,7 @@ func (r *Relay) remove(s *session) {
 	defer r.mu.Unlock()
 	r.assign(s, nil)
 	delete(r.sessions, s.id)
-	<-r.config.Places
+	r.config.Memory.release(&s.share)
 }
 
 // assign needs the mutex. The instance may be nil.

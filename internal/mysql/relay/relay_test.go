@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"runtime/metrics"
 	"slices"
 	"strings"
@@ -40,6 +41,7 @@ func TestRelay(t *testing.T) {
 		"a stop closes sessions between transactions":      stopsBetweenTransactions,
 		"a held connection ends with its client":           abandonedConnections,
 		"a parked session waits for a free connection":     waitsForAConnection,
+		"state that does not fit closes only its session":  stateIsLimited,
 		"an aborted drain returns the sessions":            abortedDrain,
 		"a failure during a move closes the session":       failureDuringMove,
 		"a session keeps the settings of its first server": keepsSettings,
@@ -81,7 +83,7 @@ func expectError(t *testing.T, err error, number uint16) {
 func loginLimits(t *testing.T, s *legacy.Server) {
 	t.Helper()
 	r := startRouter(t, s, func(c *Config) {
-		c.Places, c.LoginTimeout, c.HoldTimeout = make(chan struct{}, 1), time.Second, 500*time.Millisecond
+		c.Memory, c.LoginTimeout, c.HoldTimeout = NewMemory(1), time.Second, 500*time.Millisecond
 		c.AdmitTimeout = func() time.Duration { return 500 * time.Millisecond }
 	})
 	for want, packet := range map[uint16][]byte{errorTimeout: nil, errorTooLarge: {1, 0, 0xf0, 1}, errorBadHandshake: {1, 0, 0, 1, 'x'}} {
@@ -135,6 +137,33 @@ func waitsForAConnection(t *testing.T, s *legacy.Server) {
 	eventually(t, "the server has refused the session", func() bool { return s.Value(t, aborted) != before })
 	other.close()
 	c.expect("SELECT 1", "[1]")
+}
+
+// stateIsLimited has room for the state of one of each pair of sessions.
+func stateIsLimited(t *testing.T, s *legacy.Server) {
+	t.Helper()
+	for cause, command := range map[Cause]string{
+		CauseUserVariable: "\x03SET @v = REPEAT('x', 100000)", CauseStatement: "\x16DO '" + strings.Repeat("x", 600_000) + "'",
+	} {
+		memory := NewMemory(10)
+		r := startRouter(t, s, func(c *Config) { c.Memory = memory })
+		pair := []client{r.front.logIn(t, basic), r.front.logIn(t, basic)}
+		for _, c := range pair {
+			_, err := c.call(command[0], []byte(command[1:]))
+			must(t, errors.Join(err, c.run("DO 1")))
+		}
+		r.switchOver()
+		if r.expectClosed(cause); (pair[0].run("DO 1") == nil) == (pair[1].run("DO 1") == nil) {
+			t.Errorf("%s: not exactly one session has moved", string(cause))
+		}
+		pair[0].close()
+		pair[1].close()
+		eventually(t, "the memory is free", func() bool {
+			memory.mu.Lock()
+			defer memory.mu.Unlock()
+			return memory.sessions == 0 && memory.state == 0
+		})
+	}
 }
 
 func changeUser(t *testing.T, s *legacy.Server) {
@@ -256,6 +285,7 @@ func ledger(t *testing.T, s *legacy.Server) {
 func cancel(t *testing.T, s *legacy.Server) {
 	t.Helper()
 	r, other := startRouter(t, s), startRouter(t, s)
+	other.current.from = &net.TCPAddr{IP: net.IPv4(127, 0, 0, 2)}
 	victim := r.front.logIn(t, basic)
 	r.switchOver()
 	for _, through := range []*router{r, other} {
@@ -321,7 +351,10 @@ func causes(t *testing.T, s *legacy.Server) {
 			_, err := c.call(test.next[0], []byte(test.next[1:]))
 			expectError(t, err, errorShutdown)
 		}
-		r.expectClosed(test.cause)
+		if r.expectClosed(test.cause); test.next == "" {
+			_, err := c.receive()
+			expectError(t, err, errorShutdown)
+		}
 	}
 	s.Exec(t, "ALTER USER app ACCOUNT UNLOCK")
 }

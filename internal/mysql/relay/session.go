@@ -33,6 +33,8 @@ type session struct {
 	// active is when a command last began or ended.
 	active moment
 
+	share share
+
 	// These two need the mutex of the relay. They are zero without a server.
 	instance Instance
 	serverID uint32
@@ -51,6 +53,8 @@ type session struct {
 	server   *server
 	parked   *snapshot
 	hasMoved bool
+	// reservedText is the size of the statements at the last reservation.
+	reservedText int
 }
 
 func (s *session) serve(ctx context.Context) error {
@@ -86,10 +90,14 @@ func (s *session) command(ctx context.Context) error {
 		return s.passFile(ctx, size)
 	}
 	s.state.apply(&s.last)
-	if err = s.dispatch(ctx, size); err != nil {
-		if cause, is := errors.AsType[Cause](err); is && cause != CauseReplication {
-			_ = s.refuse(refusal(errorShutdown, "The statement was not executed, because %s", cause)) // the cause is returned
-		}
+	s.reserveStatements()
+	return s.explain(s.dispatch(ctx, size))
+}
+
+// explain returns an error, and tells the client if it is a Cause.
+func (s *session) explain(err error) error {
+	if cause, is := errors.AsType[Cause](err); is {
+		_ = s.refuse(refusal(errorShutdown, "The statement was not executed, because %s", cause)) // the cause is returned
 	}
 	return err
 }
@@ -138,7 +146,7 @@ func (s *session) forward(ctx context.Context, command byte, size int) error {
 	*x = exchange{command: command, reply: newReply(command, s.server.capabilities), isPending: true}
 	prefix, err := s.client.Take(protocol.HeadSize)
 	if err == nil {
-		prefix, err = s.adapt(x, prefix, size)
+		prefix, err = s.adapt(ctx, x, prefix, size)
 	}
 	if err != nil {
 		return err

@@ -97,9 +97,7 @@ func (s *state) applyHints(x *exchange) {
 		s.stale &^= readsFoundRows
 	}
 	if x.hints&changesParsing != 0 {
-		for _, st := range s.statements {
-			s.forget(st)
-		}
+		s.forgetAll()
 	}
 	if x.hints&saysUse != 0 {
 		s.applyUse(x)
@@ -110,6 +108,12 @@ func (s *state) applyHints(x *exchange) {
 func (s *state) forget(st *statement) {
 	if s.textSize, st.text = s.textSize-len(st.text), nil; !st.lacksTypes {
 		s.textSize, st.types = s.textSize-len(st.types), nil
+	}
+}
+
+func (s *state) forgetAll() {
+	for _, st := range s.statements {
+		s.forget(st)
 	}
 }
 

@@ -81,6 +81,19 @@ func (r Reader) Inspect(ctx context.Context, ids []uint32) (map[uint32]*State, e
 	return states, nil
 }
 
+// IDAttribute is the first connection attribute of a relayed session. It has the ID that the client knows.
+const IDAttribute = "_router_connection_id"
+
+// Find returns the connection ID of the one session with that attribute, or 0. The sessions themselves see only the
+// attributes of those that come from the same address.
+func (r Reader) Find(ctx context.Context, id uint32) (found uint32, _ error) {
+	if err := r.DB.QueryRowContext(ctx, fmt.Sprintf(`SELECT IF(COUNT(*) = 1, MIN(PROCESSLIST_ID), 0) FROM performance_schema.session_connect_attrs
+		WHERE ORDINAL_POSITION = 0 AND ATTR_NAME = '%s' AND ATTR_VALUE = '%d'`, IDAttribute, id)).Scan(&found); err != nil {
+		return 0, fmt.Errorf("find a session: %w", err)
+	}
+	return found, nil
+}
+
 func list[T uint32 | uint64](ids []T) string {
 	text := []byte("(0")
 	for _, id := range ids {
