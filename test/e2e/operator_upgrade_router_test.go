@@ -55,7 +55,7 @@ func (images operatorImages) replacesHAProxy(t *testing.T) {
 	awaitHAProxyRemoval(t, c)
 	hasRouters(t, c, mysqlv1.DefaultRouterReplicas, time.Minute)
 	for _, pod := range routerPods(t, c) {
-		if got := pod.Spec.Containers[0]; got.Name != "router" || got.Image != images.current {
+		if got := pod.Spec.Containers[0]; pod.DeletionTimestamp == nil && (got.Name != "router" || got.Image != images.current) {
 			t.Errorf("%s has the container %s with %s, want router with %s", pod.Name, got.Name, got.Image, images.current)
 		}
 	}
@@ -91,11 +91,12 @@ func awaitHAProxyRemoval(t *testing.T, c *mysqlv1.MySQLCluster) {
 	})
 }
 
-// haproxyPods returns the sorted UIDs of the router pods that run HAProxy, including those that are terminating.
+// haproxyPods returns the sorted UIDs of the router pods that run HAProxy. A terminating one needs no ConfigMap, and is
+// omitted.
 func haproxyPods(t *testing.T, c *mysqlv1.MySQLCluster) (uids []types.UID) {
 	t.Helper()
 	for _, pod := range routerPods(t, c) {
-		if pod.Spec.Containers[0].Name == "haproxy" {
+		if pod.Spec.Containers[0].Name == "haproxy" && pod.DeletionTimestamp == nil {
 			uids = append(uids, pod.UID)
 		}
 	}

@@ -17,8 +17,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/testing/plain"
 )
 
-// differing has the files of `make test-plain` that give another output through the relay, with the reason.
-var differing = map[string]string{}
+// differing has the files of `make test-plain` whose outputs differ, with the reason.
+var differing = map[string]string{
+	"t/flush2.test":                    printsPaths,
+	"t/relay_log_index_variables.test": printsPaths,
+	"t/relay_log_variables.test":       printsPaths,
+}
+
+const printsPaths = "it prints paths, which differ between the two servers"
 
 // Each side has a server of its own, so that both run at once.
 func TestRelayChangesNoOutputOfTheSuite(t *testing.T) {
