@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"testing"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/drain"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
@@ -25,6 +26,7 @@ func TestReadOrderPairsOrderWithItsPassword(t *testing.T) {
 		t.Fatal(err)
 	}
 	m := &Manager{cfg: Config{Cluster: "db", Instance: "db-1"}, store: store}
+	m.cfg.Routers = &drain.Routers{}
 	order := func(acking bool, password string) {
 		t.Helper()
 		err := m.acceptRole(&wire.RoleOrder{
