@@ -31,7 +31,7 @@ func TestWireServerSetsEveryField(t *testing.T) {
 		},
 	}
 	closed := v
-	closed.closed = true
+	closed.closed, closed.sweeps = true, true
 	closed.status.ReadOnly, closed.status.SuperReadOnly, closed.status.Offline = true, true, true
 	isSet := map[protoreflect.Name]bool{"barrier": true, "hearsay": true} // set by snapshot, because they belong to an order
 	for _, v := range []view{v, closed} {
