@@ -69,7 +69,7 @@ func (p *primary) await(ctx context.Context, id binlog.GTID) error {
 	}
 }
 
-// refresh checks the snapshot after the query, because a restarted mysqld commits what nobody has acknowledged, and a
+// refresh checks the snapshot after the query, because a restarted mysqld commits unacknowledged transactions, and a
 // replica applies it. The manager reports either before it happens.
 func (p *primary) refresh(ctx context.Context, id binlog.GTID) error {
 	p.reading.Lock()
