@@ -49,7 +49,7 @@ HEAVY_BULK_MB ?= 1610
 # The groups share a cluster, so they must not run in parallel.
 .PHONY: e2e
 e2e: ## Run all groups of end-to-end tests; without E2E_KUBECONFIG, first test-slow and test-devcluster.
-	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster e2e-drivers,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
+	$(MAKE) --no-print-directory --keep-going --jobs=1 TESTS= $(if $(E2E_KUBECONFIG),$(filter-out e2e-import e2e-disaster e2e-drivers e2e-heavy-consumers,$(E2E_GROUPS)),test-slow test-devcluster $(E2E_GROUPS))
 
 .PHONY: $(E2E_GROUPS)
 e2e-core: ## Run the short end-to-end tests that CI runs. Every group takes TESTS=….
@@ -72,9 +72,10 @@ e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a 
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
 e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memory and CPU limits.
 e2e-heavy-faults: ## Kill and partition instances, and restore a cluster and its namespace, under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
+e2e-heavy-consumers: ## Check that real binlog consumers get exactly the history through 20 kills and two clones; needs Node.js 26.
 e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
 e2e-heavy-migrations: needs-micromamba $(OLDEST_SOURCE_DIR)/installed ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
-$(filter-out e2e-disaster e2e-drivers,$(E2E_GROUPS)): $(TOOL_gotestsum)
+$(filter-out e2e-disaster e2e-drivers e2e-heavy-consumers,$(E2E_GROUPS)): $(TOOL_gotestsum)
 	$(run_group)
 
 .PHONY: e2e-heavy
@@ -125,7 +126,7 @@ DRIVER_SWITCHOVERS ?= 50
 NODE_DRIVERS := $(KEELSON_CACHE)/components/node-drivers
 
 $(NODE_DRIVERS)/installed: test/e2e/testdata/drivers/package.json
-	@command -v npm >/dev/null || { echo "NOT RUN: mysql2 comes from npm; install npm and Node.js $(NODE_VERSION) or newer" >&2; exit 1; }
+	@command -v npm >/dev/null || { echo "NOT RUN: mysql2 and zongji come from npm; install npm and Node.js $(NODE_VERSION) or newer" >&2; exit 1; }
 	rm -rf $(@D); mkdir -p $(@D); cp $< $(@D); \
 	npm install --prefix $(@D) --engine-strict --ignore-scripts --no-audit --no-fund --no-update-notifier --loglevel error && touch $@
 
@@ -133,6 +134,9 @@ e2e-drivers: TEST_FORMAT = standard-verbose
 e2e-drivers: GROUP_FLAGS = -drivers.switchovers $(DRIVER_SWITCHOVERS)
 e2e-drivers: $(TOOL_gotestsum) $(IMPORT_DEBIAN) $(NODE_DRIVERS)/installed
 	$(default_mysql_bin); export NODE_PATH='$(NODE_DRIVERS)/node_modules' E2E_IMPORT_DEBIAN='$(IMPORT_DEBIAN)'; $(run_group)
+
+e2e-heavy-consumers: $(TOOL_gotestsum) $(NODE_DRIVERS)/installed
+	$(default_mysql_bin); export NODE_PATH='$(NODE_DRIVERS)/node_modules'; $(run_group)
 
 .PHONY: import-sources
 import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)

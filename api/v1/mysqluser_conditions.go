@@ -49,6 +49,20 @@ const (
 	// namespace. It does not affect Ready, because that may be intended.
 	//   - True: the message names up to ten databases. Reason OwnedByTenant.
 	ConditionDatabaseShared ConditionType = "DatabaseShared"
+	// ConditionBinlogSafe is present on a MySQLUser while it has REPLICATION SLAVE. It does not affect Ready.
+	//   - True: it can read only transactions that no failover can discard. Reason BinlogServiceOnly.
+	//   - False: it can also read others. Reason AnyService.
+	ConditionBinlogSafe ConditionType = "BinlogSafe"
+)
+
+// Reasons of the condition BinlogSafe.
+const (
+	// ReasonBinlogServiceOnly means that the user can read the binlog only through the Service <name>-binlog. Other
+	// Services refuse that with error 1227.
+	ReasonBinlogServiceOnly Reason = "BinlogServiceOnly"
+	// ReasonAnyService means that the user can read the binlog through Services that send transactions before they are
+	// committed. Move its consumer to <name>-binlog, as the message says.
+	ReasonAnyService Reason = "AnyService"
 )
 
 // Reasons of the condition DatabaseMissing.

@@ -91,7 +91,7 @@ func instanceComponents(cfg instance.Config) (component.Set, *room.Keeper) {
 		binloghold.New(paths),
 		catchup.New(throttling.DB),
 		collector.New(paths),
-		consumers.New(consumers.Config{Address: ":" + strconv.Itoa(naming.PortBinlog), MySQLPort: naming.PortMySQL, DB: throttling.DB}),
+		consumers.New(consumers.Config{Address: ":" + strconv.Itoa(naming.PortBinlog), MySQLPort: naming.PortMySQL, Paths: paths, DB: throttling.DB}),
 		throttling.From(flowcontrol.New(paths)),
 		initialsql.New(paths.Socket(), shared.DB),
 		longwrite.New(throttling.DB),

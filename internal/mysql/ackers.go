@@ -94,31 +94,33 @@ func (s *Server) exclude(ctx context.Context, conn *sql.Conn, one Session) error
 // grantee is one of the accounts that share a name.
 type grantee struct {
 	host string
-	// replicates is true if it has REPLICATION SLAVE directly, not through a role.
-	replicates bool
+	// replicates is true if it has REPLICATION SLAVE directly, and consumes if it has BinlogRole.
+	replicates, consumes bool
 }
 
 func accountsOf(ctx context.Context, conn *sql.Conn, user string) (list []grantee, err error) {
 	var one grantee
-	err = resultset.Each(ctx, conn, `SELECT Host, Repl_slave_priv = 'Y' FROM mysql.user WHERE User = ?`, []any{&one.host, &one.replicates}, func() {
-		list = append(list, one)
-	}, user)
+	err = resultset.Each(ctx, conn, `SELECT Host, Repl_slave_priv = 'Y', `+HasBinlogRole+` FROM mysql.user WHERE User = ?`,
+		[]any{&one.host, &one.replicates, &one.consumes}, func() { list = append(list, one) }, user)
 	return list, err
 }
 
 // exclusion returns the statements that keep a replica from reconnecting with these accounts. They lose REPLICATION
-// SLAVE and stay usable for everything else. If none has the privilege directly, it comes from a role that others may
-// need, and a REVOKE on the account would have no effect. Such accounts are locked instead.
+// SLAVE and stay usable for everything else. If the privilege comes from a user's role, which others may need, a REVOKE
+// on the account would have no effect. Such accounts are locked instead.
 func exclusion(user string, accounts []grantee) (statements []string, locked bool) {
-	locked = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(a grantee) bool { return a.replicates })
+	locked = len(accounts) > 0 && !slices.ContainsFunc(accounts, func(a grantee) bool { return a.replicates || a.consumes })
 	for _, a := range accounts {
 		name := Quote(user) + `@` + Quote(a.host)
 		switch {
 		case locked:
 			statements = append(statements, `ALTER USER `+name+` ACCOUNT LOCK`)
-		case a.replicates:
+		case a.replicates || a.consumes:
 			statements = append(statements, `ALTER USER `+name+` ATTRIBUTE '{"`+AttributeAcknowledged+`": "`+AcknowledgedHere+`"}'`,
 				`REVOKE REPLICATION SLAVE ON *.* FROM `+name)
+		}
+		if a.consumes {
+			statements = append(statements, `REVOKE `+BinlogRole+` FROM `+name)
 		}
 	}
 	return statements, locked

@@ -7,6 +7,10 @@ const (
 	onPod = "job=shop/db pod=db-0"
 	// byPod is the labels of an alert that is aggregated by pod.
 	byPod = "pod=db-0"
+
+	ofConsumer      = "user=cdc"
+	lagOfConsumer   = `mysql_instance_binlog_consumer_lag_seconds{POD0,user="cdc"} `
+	overdueConsumer = `mysql_instance_binlog_consumer_overdue{POD1,user="cdc"} `
 )
 
 func availability() map[string][]scenario {
@@ -94,6 +98,16 @@ func capacity() map[string][]scenario {
 		"MySQLNeededBinlogsPurged": {
 			{"none was purged", "20m", series("mysql_instance_needed_binlogs_purged_total{POD0} 0x20"), nil},
 			{"one was purged", "20m", series("mysql_instance_needed_binlogs_purged_total{POD0} 0x10 1x10"), &firing{labels: onPod}},
+		},
+		"MySQLBinlogConsumerIsBehind": {
+			{"it is a little behind", "20m", series(lagOfConsumer + "120x20"), nil},
+			{"a file is held although it keeps up", "20m", series(lagOfConsumer+"0x20", overdueConsumer+"1x20"), nil},
+			{"a file was due", "20m", series(lagOfConsumer+"120x20", overdueConsumer+"_x14 1 stale"), &firing{ofConsumer, "2m"}},
+			{"it has stopped", "20m", series(lagOfConsumer + "7200x20"), &firing{ofConsumer, "2h"}},
+		},
+		"MySQLBinlogConsumerIsUnsafe": {
+			{"a binlog was read briefly", "20m", series(`mysql_instance_direct_binlog_dumps{POD0,user="cdc"} _x17 1x3`), nil},
+			{"a consumer stays", "20m", series(`mysql_instance_direct_binlog_dumps{POD0,user="cdc"} 1x20`), &firing{labels: ofConsumer}},
 		},
 		"MySQLDiskIsSlow": {
 			{"it was slow once", "15m", series("mysql_instance_disk_write_seconds{POD0} 0.01x8 60 0.01x10"), nil},

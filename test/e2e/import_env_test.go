@@ -257,9 +257,7 @@ func expectNoWriteEndpoints(t *testing.T, c *mysqlv1.MySQLCluster) {
 // writeHost returns the IP address of -rw.
 func (m *liveImport) writeHost(t *testing.T) string {
 	t.Helper()
-	service := &corev1.Service{}
-	must(t, env.Get(t.Context(), client.ObjectKey{Namespace: m.c.Namespace, Name: naming.ServiceRW(m.c.Name)}, service))
-	return service.Spec.ClusterIP
+	return serviceIP(t, m.c.Namespace, naming.ServiceRW(m.c.Name))
 }
 
 // passwordPrefix is the part of the source's password that no quoting changes.

@@ -21,6 +21,7 @@ import (
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/test/framework"
@@ -126,7 +127,7 @@ func (m *liveImport) restartsCopyAfterDDL(t *testing.T) {
 func (m *liveImport) replicatesBack(t *testing.T) {
 	t.Helper()
 	primary := read(t, m.c).Status.HA.Primary
-	mustLocal(t, m.c.Namespace, primary, "CREATE USER back IDENTIFIED BY '"+shopPassword+"'; GRANT REPLICATION SLAVE ON *.* TO back")
+	password := declareConsumer(t, m.c, "back")
 	printer := exec.CommandContext(t.Context(), install(t, m.c).path, "import", m.c.Name, "--way-back",
 		"--kubeconfig", os.Getenv("E2E_KUBECONFIG"), "-n", m.c.Namespace)
 	printer.Stderr = t.Output()
@@ -134,7 +135,7 @@ func (m *liveImport) replicatesBack(t *testing.T) {
 	must(t, err)
 	shell := exec.CommandContext(t.Context(), filepath.Join(mysqld.BinOf(t, import80), "mysql"), "--no-defaults", "-v", "-uroot", "-S", m.source.Socket)
 	shell.Stdin = strings.NewReader(strings.NewReplacer(
-		"<host>", m.writeHost(t), "<port>", "3306", "<user>", "back", "<password>", shopPassword).Replace(string(script)))
+		"<host>", serviceIP(t, m.c.Namespace, naming.ServiceBinlog(m.c.Name)), "<port>", "3306", "<user>", "back", "<password>", password).Replace(string(script)))
 	shell.Stdout, shell.Stderr = t.Output(), t.Output()
 	must(t, shell.Run())
 	defer func() {

@@ -136,8 +136,8 @@ const acknowledge = `set -e; flags="--no-defaults --datadir=/tmp/data --innodb-b
 		--gtid-mode=ON --enforce-gtid-consistency --plugin-load=semisync_replica.so --rpl-semi-sync-replica-enabled
 	mysql --no-defaults -uroot -S /tmp/socket </tmp/init.sql`
 
-// A user with Debezium's privileges streams another tenant's changes across a switchover, and loses REPLICATION SLAVE
-// while it acknowledges commits. Removing a namespace's label ends its sessions on all instances.
+// A user with Debezium's privileges streams another tenant's changes across a switchover. -rw refuses its dump, and it
+// cannot acknowledge commits. Removing a namespace's label ends its sessions on all instances.
 func TestDeclaredBinlogConsumer(t *testing.T) {
 	t.Parallel()
 	c := manifest(t, namespace(t), "two_instances")
@@ -169,19 +169,24 @@ func TestDeclaredBinlogConsumer(t *testing.T) {
 	streams("after")
 	streams("before")
 
-	const replicates = "SELECT Repl_slave_priv FROM mysql.user WHERE User = 'debezium'"
+	refused := func(want string) {
+		t.Helper()
+		eventually(t, time.Minute, func() error {
+			got, err := cdc.execute(t.Context(), "sh", "-c", replicaSQL, "SELECT LAST_ERROR_MESSAGE FROM performance_schema.replication_connection_status")
+			if err == nil && !strings.Contains(got, want) {
+				err = fmt.Errorf("the replica reports %q, want %q", got, want)
+			}
+			return err
+		})
+	}
 	_, err = cdc.execute(t.Context(), "bash", "-c", acknowledge, executed(), naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)))
 	must(t, err)
-	awaitSQLObject(t, cdc.user, &cdc.user.Status.SQLObjectStatus, mysqlv1.ReasonReplicationRevoked)
-	onAllInstances(t, c, replicates, "N")
-	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "STOP REPLICA")
-	must(t, err)
-	mergePatch(t, cdc.user, `{"spec":{"maxConnections":10}}`)
-	awaitSQLObject(t, cdc.user, &cdc.user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
-	onAllInstances(t, c, replicates, "Y")
-	streams("again")
-	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "SET GLOBAL rpl_semi_sync_replica_enabled = OFF; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '"+
+	refused("Access denied")
+	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "STOP REPLICA; CHANGE REPLICATION SOURCE TO SOURCE_HOST = '"+
 		naming.ServiceHost(c.Namespace, naming.ServiceBinlog(c.Name))+"'; START REPLICA IO_THREAD")
+	must(t, err)
+	refused("rpl_semi_sync_replica_enabled=OFF")
+	_, err = cdc.execute(t.Context(), "sh", "-c", replicaSQL, "STOP REPLICA; SET GLOBAL rpl_semi_sync_replica_enabled = OFF; START REPLICA IO_THREAD")
 	must(t, err)
 	streams("replicated")
 	eventually(t, time.Minute, func() error {

@@ -149,6 +149,8 @@ func (a *archiver) follow(ctx context.Context) (time.Duration, error) {
 	a.status.connected(primary.Instance.Name)
 	defer a.status.connected("")
 
+	defer a.offer(ctx, primary.Instance)()
+
 	work, cancel := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer cancel(nil)
 	defer context.AfterFunc(ctx, func() {

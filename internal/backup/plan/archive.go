@@ -68,6 +68,12 @@ func (h History) stored() gtid.Set {
 	return set
 }
 
+// Span returns the committed set that the archive ends with, and the part of it that is not stored.
+func (h History) Span() (lacked, end gtid.Set) {
+	end, _ = h.Archived()
+	return end.Subtract(h.stored()), end
+}
+
 // lastCommit returns the latest commit time in the archive.
 func (h History) lastCommit() time.Time {
 	var last time.Time

@@ -47,7 +47,7 @@ func ConnectionHost(cluster *mysqlv1.MySQLCluster, account mysqlv1.MySQLUserSpec
 	case stored == direct, stored == binlog, stored == router && hasRouter:
 		return stored
 	case readsBinlog(account):
-		if slices.ContainsFunc(cluster.Status.Instances, lacksBinlogPort) {
+		if LacksBinlogPort(cluster) {
 			return direct
 		}
 		return binlog
@@ -57,8 +57,9 @@ func ConnectionHost(cluster *mysqlv1.MySQLCluster, account mysqlv1.MySQLUserSpec
 	return direct
 }
 
-func lacksBinlogPort(i mysqlv1.InstanceStatus) bool {
-	return strings.HasPrefix(i.ManagerVersion, "0.5.")
+// LacksBinlogPort reports whether an instance runs a manager that does not serve binlog consumers.
+func LacksBinlogPort(cluster *mysqlv1.MySQLCluster) bool {
+	return slices.ContainsFunc(cluster.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return strings.HasPrefix(i.ManagerVersion, "0.5.") })
 }
 
 func readsBinlog(account mysqlv1.MySQLUserSpec) bool {

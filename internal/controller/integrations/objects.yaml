@@ -688,8 +688,7 @@ data:
         {
           "id": 23,
           "type": "timeseries",
-          "title": "Disk write latency",
-          "description": "Time to write and sync a small file. A commit needs two syncs.",
+          "title": "Lag of binlog consumers",
           "datasource": {
             "type": "prometheus",
             "uid": "${datasource}"
@@ -709,24 +708,53 @@ data:
           "targets": [
             {
               "refId": "A",
+              "expr": "max by (pod) (mysql_instance_binlog_consumer_lag_seconds{job=\"${namespace}/${cluster}\"})",
+              "legendFormat": "{{user}}"
+            }
+          ]
+        },
+        {
+          "id": 24,
+          "type": "timeseries",
+          "title": "Disk write latency",
+          "description": "Time to write and sync a small file. A commit needs two syncs.",
+          "datasource": {
+            "type": "prometheus",
+            "uid": "${datasource}"
+          },
+          "gridPos": {
+            "x": 0,
+            "y": 58,
+            "w": 8,
+            "h": 8
+          },
+          "fieldConfig": {
+            "defaults": {
+              "min": 0,
+              "unit": "s"
+            }
+          },
+          "targets": [
+            {
+              "refId": "A",
               "expr": "max by (pod) (mysql_instance_disk_write_seconds{job=\"${namespace}/${cluster}\"})",
               "legendFormat": "{{pod}}"
             }
           ]
         },
         {
-          "id": 24,
+          "id": 25,
           "type": "row",
           "title": "Queries",
           "gridPos": {
             "x": 0,
-            "y": 58,
+            "y": 66,
             "w": 24,
             "h": 1
           }
         },
         {
-          "id": 25,
+          "id": 26,
           "type": "timeseries",
           "title": "Statements per second",
           "description": "Statements of clients only.",
@@ -736,7 +764,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -755,7 +783,7 @@ data:
           ]
         },
         {
-          "id": 26,
+          "id": 27,
           "type": "timeseries",
           "title": "Errors per second",
           "description": "Statements that returned an error.",
@@ -765,7 +793,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -784,7 +812,7 @@ data:
           ]
         },
         {
-          "id": 27,
+          "id": 28,
           "type": "timeseries",
           "title": "Statement latency",
           "datasource": {
@@ -793,7 +821,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 59,
+            "y": 67,
             "w": 8,
             "h": 8
           },
@@ -822,7 +850,7 @@ data:
           ]
         },
         {
-          "id": 28,
+          "id": 29,
           "type": "timeseries",
           "title": "Load",
           "description": "The average number of running client statements.",
@@ -832,7 +860,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -851,7 +879,7 @@ data:
           ]
         },
         {
-          "id": 29,
+          "id": 30,
           "type": "timeseries",
           "title": "Rows examined per second",
           "datasource": {
@@ -860,7 +888,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -879,7 +907,7 @@ data:
           ]
         },
         {
-          "id": 30,
+          "id": 31,
           "type": "timeseries",
           "title": "Top queries by load",
           "datasource": {
@@ -888,7 +916,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 67,
+            "y": 75,
             "w": 8,
             "h": 8
           },
@@ -907,7 +935,7 @@ data:
           ]
         },
         {
-          "id": 31,
+          "id": 32,
           "type": "timeseries",
           "title": "Top queries by calls per second",
           "datasource": {
@@ -916,7 +944,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 75,
+            "y": 83,
             "w": 8,
             "h": 8
           },
@@ -935,7 +963,7 @@ data:
           ]
         },
         {
-          "id": 32,
+          "id": 33,
           "type": "timeseries",
           "title": "Top queries by mean latency",
           "datasource": {
@@ -944,7 +972,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 75,
+            "y": 83,
             "w": 8,
             "h": 8
           },
@@ -963,7 +991,7 @@ data:
           ]
         },
         {
-          "id": 33,
+          "id": 34,
           "type": "timeseries",
           "title": "Top queries by rows examined per call",
           "description": "A high value suggests a missing index.",
@@ -973,7 +1001,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 75,
+            "y": 83,
             "w": 8,
             "h": 8
           },
@@ -992,18 +1020,18 @@ data:
           ]
         },
         {
-          "id": 34,
+          "id": 35,
           "type": "row",
           "title": "Backups",
           "gridPos": {
             "x": 0,
-            "y": 83,
+            "y": 91,
             "w": 24,
             "h": 1
           }
         },
         {
-          "id": 35,
+          "id": 36,
           "type": "stat",
           "title": "Backup conditions",
           "datasource": {
@@ -1012,7 +1040,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 84,
+            "y": 92,
             "w": 8,
             "h": 8
           },
@@ -1037,7 +1065,7 @@ data:
           ]
         },
         {
-          "id": 36,
+          "id": 37,
           "type": "stat",
           "title": "Backup age",
           "datasource": {
@@ -1046,7 +1074,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 84,
+            "y": 92,
             "w": 8,
             "h": 8
           },
@@ -1077,7 +1105,7 @@ data:
           ]
         },
         {
-          "id": 37,
+          "id": 38,
           "type": "timeseries",
           "title": "Binlog archive lag",
           "description": "The transactions of this period could not be restored from the storage path.",
@@ -1087,7 +1115,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 84,
+            "y": 92,
             "w": 8,
             "h": 8
           },
@@ -1106,18 +1134,18 @@ data:
           ]
         },
         {
-          "id": 38,
+          "id": 39,
           "type": "row",
           "title": "Router",
           "gridPos": {
             "x": 0,
-            "y": 92,
+            "y": 100,
             "w": 24,
             "h": 1
           }
         },
         {
-          "id": 39,
+          "id": 40,
           "type": "timeseries",
           "title": "Router sessions",
           "datasource": {
@@ -1126,7 +1154,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 93,
+            "y": 101,
             "w": 8,
             "h": 8
           },
@@ -1145,7 +1173,7 @@ data:
           ]
         },
         {
-          "id": 40,
+          "id": 41,
           "type": "timeseries",
           "title": "Use of the session limit",
           "description": "A router pod refuses new connections at 100%.",
@@ -1155,7 +1183,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 93,
+            "y": 101,
             "w": 8,
             "h": 8
           },
@@ -1174,7 +1202,7 @@ data:
           ]
         },
         {
-          "id": 41,
+          "id": 42,
           "type": "timeseries",
           "title": "Instances that get new sessions",
           "description": "Each router pod should have one for writes.",
@@ -1184,7 +1212,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 93,
+            "y": 101,
             "w": 8,
             "h": 8
           },
@@ -1203,7 +1231,7 @@ data:
           ]
         },
         {
-          "id": 42,
+          "id": 43,
           "type": "timeseries",
           "title": "Moved sessions",
           "description": "Sessions that continued on another instance.",
@@ -1213,7 +1241,7 @@ data:
           },
           "gridPos": {
             "x": 0,
-            "y": 101,
+            "y": 109,
             "w": 8,
             "h": 8
           },
@@ -1232,7 +1260,7 @@ data:
           ]
         },
         {
-          "id": 43,
+          "id": 44,
           "type": "timeseries",
           "title": "Closed sessions",
           "description": "Sessions that the router closed instead of moving them, by cause.",
@@ -1242,7 +1270,7 @@ data:
           },
           "gridPos": {
             "x": 8,
-            "y": 101,
+            "y": 109,
             "w": 8,
             "h": 8
           },
@@ -1261,7 +1289,7 @@ data:
           ]
         },
         {
-          "id": 44,
+          "id": 45,
           "type": "timeseries",
           "title": "Wait for an instance",
           "description": "The 99th percentile of the waits of logins and commands.",
@@ -1271,7 +1299,7 @@ data:
           },
           "gridPos": {
             "x": 16,
-            "y": 101,
+            "y": 109,
             "w": 8,
             "h": 8
           },

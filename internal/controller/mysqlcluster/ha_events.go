@@ -7,6 +7,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/observability/events"
 )
 
@@ -50,10 +51,19 @@ func haEvents(before, after mysqlv1.HAStatus, because []string, requested func(s
 	}
 	joined, left := memberChanges(before.InSync, after.InSync)
 	out = append(out, events.InSyncChanged(joined, left, requested)...)
+	if discarded := newlyDiscarded(before, after); !discarded.IsEmpty() {
+		out = append(out, events.TransactionsDiscarded(discarded.Count(), discarded.String()))
+	}
 	if beginsWrites(before, after) {
 		out = append(out, events.Opened(after.Primary, after.Epoch))
 	}
 	return out
+}
+
+func newlyDiscarded(before, after mysqlv1.HAStatus) gtid.Set {
+	known, _ := gtid.Parse(before.Discarded) // the operator has written both
+	now, _ := gtid.Parse(after.Discarded)
+	return now.Subtract(known)
 }
 
 // firstDataEvent tells new data from adopted data, for which no instance was chosen to initialize.

@@ -84,6 +84,7 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 	}
 	request := requestFor(user, secrets.connection, k.Clock.Now())
 	request.Term, request.Requester, request.Password = primary.Term, primary.Requester, password
+	request.DirectDumps = directDumps(user, primary.Cluster, secrets.connection)
 	reply, err := k.send(ctx, primary, request)
 	if err != nil {
 		return nil, err
@@ -100,6 +101,7 @@ func (k kind) applyAccount(ctx context.Context, user *mysqlv1.MySQLUser, primary
 	}
 	reportMissing(user, reply.GetMissingDatabases(), k.Clock.Now())
 	reportShared(user, reply.GetSharedDatabases(), k.Clock.Now())
+	reportBinlog(user, primary.Cluster, connection, reply, k.Clock.Now())
 	return reply.GetChanges(), report(user, connection, reply)
 }
 

@@ -7,6 +7,8 @@ import (
 
 	"github.com/onsi/gomega"
 	corev1 "k8s.io/api/core/v1"
+	"k8s.io/apimachinery/pkg/api/meta"
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -74,14 +76,39 @@ func (w *world) testAcknowledgingConsumer(t *testing.T, g *gomega.WithT) {
 	user := w.user(t, "consumer", debeziumGrants)
 	w.reports(t, user, mysqlv1.ReasonApplied)
 	replicates := func() string {
-		return w.mysqld.Query(t, "SELECT Repl_slave_priv FROM mysql.user WHERE User = 'consumer'")
+		return w.mysqld.Query(t, "SELECT IF(Repl_slave_priv = 'Y', 'directly', IF("+mysql.HasBinlogRole+", 'Y', 'N')) FROM mysql.user WHERE User = 'consumer'")
 	}
-	const revoke = "REVOKE REPLICATION SLAVE ON *.* FROM consumer"
+	isSafe := func(reason mysqlv1.Reason, message string) {
+		t.Helper()
+		eventually(t, func() *metav1.Condition {
+			must(t, w.Get(t.Context(), w.key("consumer"), user))
+			return meta.FindStatusCondition(user.Status.Conditions, string(mysqlv1.ConditionBinlogSafe))
+		}).Should(gomega.And(gomega.HaveField("Reason", string(reason)), gomega.HaveField("Message", gomega.ContainSubstring(message))))
+	}
+	isSafe(mysqlv1.ReasonBinlogServiceOnly, "only at db-binlog.")
+
+	// This is a consumer of release 0.5.0, which keeps its access until its Secret changes.
+	w.setSecret(t, "consumer", "host", naming.ServiceHost(w.namespace, "db-rw"))
+	isSafe(mysqlv1.ReasonBinlogServiceOnly, "remove the key host")
+	w.mysqld.Query(t, "GRANT REPLICATION SLAVE ON *.* TO consumer")
+	w.check(t, "consumer")
+	isSafe(mysqlv1.ReasonAnyService, "remove the key host from Secret consumer")
+	w.staysAtRest(t, g, "consumer")
+	g.Expect(replicates()).To(gomega.Equal("directly"))
+	must(t, w.patch(t, &corev1.Secret{Namespace: w.namespace, Name: "consumer"}, `{"data":{"host":null}}`))
+	eventually(t, replicates).Should(gomega.Equal("Y"))
+
+	w.mysqld.Query(t, "SET GLOBAL activate_all_roles_on_login = ON")
+	w.check(t, "consumer")
+	isSafe(mysqlv1.ReasonAnyService, "activate_all_roles_on_login")
+	w.mysqld.Query(t, "SET GLOBAL activate_all_roles_on_login = OFF")
+
+	const revoke = "REVOKE " + mysql.BinlogRole + " FROM consumer"
 	w.mysqld.Query(t, revoke)
 	w.check(t, "consumer")
 	g.Expect(replicates()).To(gomega.Equal("Y"), "a manual REVOKE is drift")
 
-	// These are the primary's statements when a client acknowledges. TestDeclaredBinlogConsumer uses a real one.
+	// These are the primary's statements when a client acknowledges. TestBinlogConsumers uses a real one.
 	w.mysqld.Query(t, `SET sql_log_bin = 0; ALTER USER consumer ATTRIBUTE '{"`+mysql.AttributeAcknowledged+`": "`+mysql.AcknowledgedHere+`"}';`+revoke)
 	w.check(t, "consumer")
 	w.reports(t, user, mysqlv1.ReasonReplicationRevoked)

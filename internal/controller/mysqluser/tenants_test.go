@@ -214,7 +214,7 @@ func (m *team) cannotUseInitialSQL(t *testing.T, g *gomega.WithT, _ *team) {
 func (m *team) losesAllowedGrants(t *testing.T, g *gomega.WithT, blue *team) {
 	t.Helper()
 	w := m.w
-	const wide = `{privileges: [PROCESS, RELOAD]}, {privileges: [SELECT], databasePattern: blue_%}`
+	const wide = `{privileges: [PROCESS, RELOAD, REPLICATION SLAVE]}, {privileges: [SELECT], databasePattern: blue_%}`
 	user := m.newUser(t, "orphan", `deletionPolicy: Retain, grants: [{privileges: [SELECT], database: red_db}, `+wide+`]`)
 	earlier, other := m.session(t, "red"), blue.session(t, "blue")
 	// A check that began before the permission was given must not take it away.
@@ -237,7 +237,7 @@ func (m *team) losesAllowedGrants(t *testing.T, g *gomega.WithT, blue *team) {
 	session := m.session(t, "orphan")
 	w.allow(t, allTeams)
 	eventually(t, session).ShouldNot(gomega.Succeed())
-	g.Expect(w.mysqld.Query(t, "SHOW GRANTS FOR orphan")).NotTo(gomega.MatchRegexp("PROCESS|FLUSH|blue"))
+	g.Expect(w.mysqld.Query(t, "SHOW GRANTS FOR orphan")).NotTo(gomega.MatchRegexp("PROCESS|FLUSH|blue|binlog"))
 	must(t, m.as(t, "orphan", "TABLE red_db.t"))
 	later := m.session(t, "orphan")
 	w.staysAtRest(t, g, "red")

@@ -95,6 +95,7 @@ func (s *service) ApplyUser(ctx context.Context, r *wire.UserRequest) (*wire.Use
 		}
 		reply.Changes, reply.Failures, reply.Rotation, reply.Expired = result.Changes, result.Failures, result.Rotation, want.Expired
 		reply.PasswordPending, reply.HasOldPassword, reply.ReplicationRevoked = result.PasswordPending, result.HasOldPassword, result.ReplicationRevoked
+		reply.ReadsBinlog, reply.DirectDumps, reply.AllRolesActive = result.ReadsBinlog, result.DirectDumps, result.AllRolesActive
 		if reply.MissingDatabases, err = session.MissingDatabases(ctx, want.Grants); err != nil {
 			return err
 		}
@@ -145,6 +146,7 @@ func userOf(r *wire.UserRequest) admin.User {
 	user := admin.User{
 		Name: r.GetName(), Host: r.GetHost(), MaxConnections: r.GetMaxConnections(), Expires: r.GetExpiresAt(),
 		Password: string(r.GetPassword()), InGracePeriod: r.GetInGracePeriod(), Revision: r.GetRevision(), Grants: grantsOf(r.GetGrants()),
+		DirectDumps: admin.DirectDumps(r.GetDirectDumps()),
 	}
 	if published := r.GetPublishedPassword(); len(published) <= naming.MaxPassword {
 		user.Published = string(published) // a longer one cannot be valid, and hashing cost is quadratic in the length

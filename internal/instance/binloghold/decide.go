@@ -5,12 +5,16 @@ package binloghold
 import (
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/positions"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
 const (
 	// sharePercent is how much of the volume the binlogs may take if nothing needs them.
 	sharePercent = 25
+	// consumerPercent is how much they may take if only a consumer needs them, and consumerReserve how much of the volume
+	// must stay free beyond sharePercent. An absent consumer thus causes no expansion and no warning about the volume.
+	consumerPercent, consumerReserve = 50, 25
 	// reservePercent is the free space that is kept at the expense of needed files. It is reached after a volume is
 	// expanded (at 80% usage) and after the operator warns (85%).
 	reservePercent = 10
@@ -50,7 +54,8 @@ type peer struct {
 // facts is the input of decide.
 type facts struct {
 	hold
-	peers []peer
+	peers     []peer
+	consumers positions.Book
 	// purgeConfigured is false if spec.mysql.config turns binlog_expire_logs_auto_purge off.
 	purgeConfigured bool
 	// limitShare is false for a cluster that keeps the defaults of release 0.2.0.
@@ -87,13 +92,36 @@ func decide(f facts) (purge []victim) {
 			break
 		}
 		neededBy := f.neededBy(one)
-		if neededBy != "" && (!forced || f.awaitsMark(one)) {
+		if neededBy != "" && (!forced || f.awaitsMark(one)) || f.keptForConsumers(one, total) {
 			break
 		}
 		purge = append(purge, victim{name: one.name, neededBy: neededBy})
 		total, f.freeBytes = total-one.size, f.freeBytes+one.size
 	}
 	return purge
+}
+
+// overdue returns the consumers that lack the oldest file, if that is due to be purged.
+func overdue(f facts) []string {
+	if closed := f.closed(); f.purgeConfigured && len(closed) > 0 && (f.expired(closed[0]) || f.exceedsShare(closed[0], sizeOf(f.files)) || f.mustPurge(closed[0])) {
+		return f.consumersLacking(closed[0])
+	}
+	return nil
+}
+
+func (f facts) keptForConsumers(one file, total int64) bool {
+	percent := f.sizeBytes / 100
+	hasRoom := total <= percent*sharePercent && !f.mustPurge(one) || total <= percent*consumerPercent && f.freeBytes >= percent*consumerReserve
+	return hasRoom && len(f.consumersLacking(one)) > 0
+}
+
+func (f facts) consumersLacking(one file) (users []string) {
+	for user, position := range f.consumers {
+		if transactions, readable := f.transactions(one); !readable || !position.Kept.Contains(transactions) {
+			users = append(users, user)
+		}
+	}
+	return users
 }
 
 func sizeOf(files []file) (total int64) {

@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/keelson-dev/mysql-operator/internal/instance/positions"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
 
@@ -24,6 +25,8 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 	legacy := func(f *facts) { f.limitShare = false }
 	off := func(f *facts) { f.purgeConfigured = false }
 	large := func(f *facts) { f.sizeBytes, f.freeBytes, f.files[0].size = 1000<<30, 50<<30, 1<<30 }
+	consumer := func(f *facts) { f.consumers = positions.Book{"cdc": {Kept: set("1-15")}} }
+	volume := func(size, free int64) func(*facts) { return func(f *facts) { f.sizeBytes, f.freeBytes = size, free } }
 	type changes = []func(*facts)
 	for name, c := range map[string]struct {
 		changes changes
@@ -53,6 +56,12 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 		"large volume at 95%":         {changes{large, behind}, ""},
 		"large volume, expired":       {changes{large, behind, expired}, "1 2(db-2)"},
 		"volume not measured":         {changes{func(f *facts) { f.sizeBytes, f.freeBytes = 0, 0 }}, ""},
+		"expired, a consumer behind":  {changes{expired, consumer}, "1"},
+		"a consumer, 15% free":        {changes{expired, consumer, volume(1000, 150)}, "1"},
+		"a consumer, over the share":  {changes{consumer, small}, "1"},
+		"a consumer, over its bound":  {changes{consumer, volume(200, 50)}, "1 2"},
+		"a consumer, little room":     {changes{consumer, volume(400, 45)}, "1 2"},
+		"a consumer, full":            {changes{consumer, full}, "1 2"},
 		"no files":                    {changes{full, func(f *facts) { f.files = nil }}, ""},
 	} {
 		f := facts{

@@ -4,10 +4,7 @@ package binloghold
 
 import (
 	"context"
-	"fmt"
-	"os"
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -18,23 +15,6 @@ import (
 
 // askTimeout is short, because the volume may fill while a pass waits for an instance that is down.
 const askTimeout = time.Second
-
-// peerNames lists the cluster's other instances. The TLS Secret has a certificate for each of them, whereas the marker
-// omits those that are down or still being cloned.
-func peerNames(tlsDir, self string) ([]string, error) {
-	entries, err := os.ReadDir(tlsDir)
-	if err != nil {
-		return nil, fmt.Errorf("list the instances: %w", err)
-	}
-	var names []string
-	for _, entry := range entries {
-		name, isCertificate := strings.CutSuffix(entry.Name(), naming.CertKey(""))
-		if isCertificate && entry.Name() != naming.KeyCACert && name != self {
-			names = append(names, name)
-		}
-	}
-	return names, nil
-}
 
 // askPeers returns what the instances have executed. One that does not report it keeps its set from before.
 func askPeers(ctx context.Context, env component.Env, names []string, before []peer) []peer {
@@ -65,6 +45,6 @@ func askPeers(ctx context.Context, env component.Env, names []string, before []p
 // would then hold every binlog. If it does need a purged file, it is cloned again.
 func withoutUnknownReadReplicas(peers []peer) []peer {
 	return slices.DeleteFunc(peers, func(p peer) bool {
-		return p.executed.IsEmpty() && strings.HasSuffix(strings.TrimRight(p.name, "0123456789"), naming.ReadReplicaSet("")+"-")
+		return p.executed.IsEmpty() && naming.IsReadReplicaName(p.name)
 	})
 }

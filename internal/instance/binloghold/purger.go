@@ -9,6 +9,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strings"
 	"time"
 
 	"github.com/go-logr/logr"
@@ -16,6 +17,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/positions"
 	"github.com/keelson-dev/mysql-operator/internal/instance/volume"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
@@ -44,6 +46,7 @@ type purger struct {
 	service *service
 	size    prometheus.Gauge
 	forced  prometheus.Counter
+	overdue *prometheus.GaugeVec
 	peers   []peer
 	// scanned is the file that was read last. Without it, each pass would read the oldest needed file again.
 	scanned struct {
@@ -61,6 +64,10 @@ func newPurger(paths layout.Paths, s *service) *purger {
 			Name: "mysql_instance_needed_binlogs_purged_total",
 			Help: "Number of binlog files that were purged from a nearly full volume although a replica or the archive needed them.",
 		}),
+		overdue: prometheus.NewGaugeVec(prometheus.GaugeOpts{
+			Name: "mysql_instance_binlog_consumer_overdue",
+			Help: "Whether a binlog consumer lacks a file that is due to be purged, or has just been purged. Absent otherwise.",
+		}, []string{"user"}),
 	}
 }
 
@@ -111,7 +118,7 @@ func (p *purger) pass(ctx context.Context, env component.Env, db *sql.DB) error 
 	}
 	ctx, cancel := context.WithTimeout(ctx, passTimeout)
 	defer cancel()
-	names, err := peerNames(p.paths.TLS, snapshot.GetInstance())
+	names, err := p.paths.Peers(snapshot.GetInstance())
 	if err != nil {
 		return err
 	}
@@ -125,6 +132,11 @@ func (p *purger) pass(ctx context.Context, env component.Env, db *sql.DB) error 
 		_, err := db.ExecContext(ctx, "PURGE BINARY LOGS TO ?", keep)
 		return err
 	}}
+	late := overdue(f)
+	p.overdue.Reset()
+	for _, user := range late {
+		p.overdue.WithLabelValues(strings.ToValidUTF8(user, "?")).Set(1)
+	}
 	err = r.run()
 	p.report(env.Log, r.victims)
 	return err
@@ -144,7 +156,8 @@ func (p *purger) gather(ctx context.Context, db *sql.DB) (facts, error) {
 	space, _ := volume.Stat(p.paths.Data) // zero means unknown
 	_, optedIn := mycnf.Value(settings.Config, autoPurgeKey)
 	return facts{
-		hold: h, peers: p.peers, expiry: expiry, files: files, freeBytes: space.Free, sizeBytes: space.Size,
+		hold: h, peers: p.peers, consumers: positions.Load(p.paths),
+		expiry: expiry, files: files, freeBytes: space.Free, sizeBytes: space.Size,
 		purgeConfigured: settings.LeavesOn(autoPurgeKey), limitShare: optedIn || !hasLegacyDefaults(ctx, db),
 	}, errors.Join(holdErr, settingsErr, expiryErr, filesErr)
 }

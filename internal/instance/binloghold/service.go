@@ -30,7 +30,7 @@ func New(paths layout.Paths) component.Registration {
 	return component.Registration{
 		Name:       "binloghold",
 		Component:  p,
-		Collectors: []prometheus.Collector{p.size, p.forced},
+		Collectors: []prometheus.Collector{p.size, p.forced, p.overdue},
 		Services:   server.ForOperator(&wire.BinlogHold_ServiceDesc, s, "Hold"),
 	}
 }

@@ -14,10 +14,17 @@ import (
 	"sync"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
+
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
+	"github.com/keelson-dev/mysql-operator/internal/instance/server"
+	"github.com/keelson-dev/mysql-operator/internal/instance/supply"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/relay"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/sessions"
+	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 )
 
 const (
@@ -34,18 +41,37 @@ type Config struct {
 	// Address is where it listens. mysqld listens on MySQLPort of the same hosts.
 	Address   string
 	MySQLPort uint16
+	Paths     layout.Paths
 	// DB returns a pool for short statements, or nil while there is none.
 	DB func() *sql.DB
 }
 
+type service struct {
+	Config
+
+	broker      supply.Broker
+	resuming    chan struct{}
+	lag, direct *gauge
+}
+
 // New returns the component.
 func New(c Config) component.Registration {
-	return component.Registration{Name: "consumers", Component: c}
+	s := &service{
+		Config: c, resuming: make(chan struct{}, maxResuming),
+		lag: newGauge("mysql_instance_binlog_consumer_lag_seconds",
+			"Age of the oldest commit that a binlog consumer has not been sent, whether it is connected or not. Only on the primary."),
+		direct: newGauge("mysql_instance_direct_binlog_dumps", "Number of binlog dumps that get transactions before they are committed."),
+	}
+	suppliers := []string{naming.IdentityInstance, naming.IdentityBackup}
+	return component.Registration{
+		Name: "consumers", Component: s, Collectors: []prometheus.Collector{s.lag, s.direct},
+		Services: []server.Service{{Desc: &wire.Supply_ServiceDesc, Impl: &s.broker, Callers: map[string][]string{"Offer": suppliers, "Deliver": suppliers}}},
+	}
 }
 
 // Run implements component.Component.
-func (c Config) Run(ctx context.Context, env component.Env) error {
-	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", c.Address)
+func (s *service) Run(ctx context.Context, env component.Env) error {
+	listener, err := new(net.ListenConfig).Listen(ctx, "tcp", s.Address)
 	if err != nil {
 		return fmt.Errorf("listen for binlog consumers: %w", err)
 	}
@@ -54,14 +80,23 @@ func (c Config) Run(ctx context.Context, env component.Env) error {
 		Memory: relay.NewMemory(maxSessions), NoTarget: "this instance is not the open primary; connect again",
 		LoginTimeout: loginTimeout, AdmitTimeout: func() time.Duration { return admitTimeout },
 		Moved: func() {}, Closed: func(relay.Cause) {}, Waited: func(time.Duration) {},
-		Admit: c.admit, Dump: passDump,
+		Admit: s.admit, Rewrite: rewrite, Dump: passDump,
 	})
 	var running sync.WaitGroup
 	defer running.Wait()
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	context.AfterFunc(ctx, func() { _ = listener.Close() }) // that ends Accept
-	running.Go(func() { c.follow(ctx, env, r) })
+	running.Go(func() { s.follow(ctx, env, r) })
+	running.Go(func() {
+		for backoff.Sleep(ctx, recordInterval) {
+			if latest, _ := env.Latest(); latest.GetServer() == nil {
+				s.direct.show(nil)
+			} else if err := s.countDirectDumps(ctx); err != nil {
+				env.Log.V(1).Info("Failed to count the binlog dumps", "err", err.Error())
+			}
+		}
+	})
 	for {
 		socket, err := listener.Accept()
 		if err != nil {
@@ -75,32 +110,6 @@ func (c Config) Run(ctx context.Context, env component.Env) error {
 			}()
 			_ = r.Serve(context.WithValue(ctx, endsKey{}, endsOf(socket)), socket) // the client has had the error
 		})
-	}
-}
-
-// follow admits sessions while the instance is the open primary, and closes them when it loses the role.
-func (c Config) follow(ctx context.Context, env component.Env, r *relay.Relay) {
-	var current *primary
-	for {
-		latest, changed := env.Latest()
-		if current != nil && current.hasEnded(latest) {
-			r.SetTargets()
-			r.Disconnect(current)
-			current = nil
-		}
-		if isPrimary(latest) && latest.GetReady() {
-			if current == nil {
-				current = &primary{Config: c, latest: env.Latest, startID: latest.GetServer().GetStartId(), epoch: latest.GetMarker().GetEpoch()}
-			}
-			r.SetTargets(current)
-		} else {
-			r.SetTargets()
-		}
-		select {
-		case <-ctx.Done():
-			return
-		case <-changed:
-		}
 	}
 }
 

@@ -6,35 +6,75 @@ import (
 	"context"
 	"errors"
 	"io"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/relay"
 )
 
+// dump is a consumer's request for the binlog.
+type dump struct {
+	relay.Dump
+
+	primary  *primary
+	progress *progress
+}
+
 // passDump passes on the events of a dump. Nothing that the client sends after its command reaches mysqld.
-func passDump(ctx context.Context, d relay.Dump) error {
-	p, _ := d.Instance.(*primary)
-	if err := refuseSemiSync(d); err != nil {
-		return err
-	} else if err := p.refuseDiscarded(ctx, d); err != nil {
-		return err
-	} else if err := d.Begin(); err != nil {
-		return err
+func passDump(ctx context.Context, request relay.Dump) error {
+	p, _ := request.Instance.(*primary)
+	encoded, _ := protocol.DumpedGTIDs(request.Command) // mysqld refuses a malformed command
+	held, invalid := binlog.DecodeGTIDs(encoded)
+	d := &dump{Dump: request, primary: p, progress: &progress{user: request.User, sent: binlog.NewGTIDs(held)}}
+	defer p.tracker.release(d.progress)
+	err := d.authorize()
+	if err == nil && request.Command[0] == protocol.CommandDumpGTID && invalid == nil {
+		err = d.prepare(ctx, held)
+	}
+	if err == nil {
+		err = d.Begin()
 	}
 	d.Server.FlushBeforeWaiting(d.Client)
-	for {
-		isEvent, err := p.passPacket(ctx, d)
-		if err != nil {
-			return err
-		} else if !isEvent {
+	for isEvent := true; err == nil; isEvent, err = d.passPacket(ctx) {
+		if !isEvent {
 			return errors.Join(d.Client.Flush(), io.EOF)
 		}
+	}
+	return err
+}
+
+// authorize runs a statement that needs the privilege of a dump, but does not end the session.
+func (d *dump) authorize() error {
+	if err := d.Run("SHOW REPLICAS"); err != nil {
+		return err
+	} else if err := refuseSemiSync(d.Dump); err != nil {
+		return err
+	}
+	return d.Run("SET @" + relayedVariable + " = 1")
+}
+
+// prepare is for a dump by GTID.
+func (d *dump) prepare(ctx context.Context, held gtid.Set) error {
+	if err := d.primary.refuseDiscarded(ctx, d.Dump, held); err != nil {
+		return err
+	} else if err := d.resume(ctx); err != nil {
+		return err
+	}
+	d.track()
+	return nil
+}
+
+// track ignores a client that reads only up to the present, such as an administrator's mysqlbinlog.
+func (d *dump) track() {
+	if protocol.DumpWaits(d.Command) {
+		d.primary.tracker.track(d.progress)
 	}
 }
 
 // passPacket waits before an event that begins a transaction. A packet that is no event ends the dump.
-func (p *primary) passPacket(ctx context.Context, d relay.Dump) (isEvent bool, _ error) {
+func (d *dump) passPacket(ctx context.Context) (isEvent bool, _ error) {
 	_, err := d.Server.Next()
 	if err != nil {
 		return false, err
@@ -46,13 +86,23 @@ func (p *primary) passPacket(ctx context.Context, d relay.Dump) (isEvent bool, _
 		return false, d.Server.Pass(d.Client, nil, nil)
 	}
 	id, begins, err := binlog.Begins(head[1:])
-	if err == nil && begins && !p.hasExecuted(id) {
-		if err = d.Client.Flush(); err == nil {
-			err = p.await(ctx, id)
-		}
+	if err == nil && begins {
+		err = d.admit(ctx, id, binlog.Timestamp(head[1:]))
 	}
 	if err != nil {
 		return false, err
 	}
 	return true, d.Server.Pass(d.Client, nil, nil)
+}
+
+func (d *dump) admit(ctx context.Context, id binlog.GTID, committed time.Time) error {
+	if !d.primary.hasExecuted(id) {
+		if err := d.Client.Flush(); err != nil {
+			return err
+		} else if err := d.primary.await(ctx, id); err != nil {
+			return err
+		}
+	}
+	d.progress.add(id, committed)
+	return nil
 }

@@ -11,34 +11,32 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
-	"github.com/keelson-dev/mysql-operator/internal/mysql/resultset"
 )
 
 // errorAccessDenied is MySQL's error for a login that matches no account.
 const errorAccessDenied = 1045
 
 // admit follows a login that mysqld has accepted. mysqld has chosen the account by the pod's address, so the client's
-// must lead to the same one.
-func (c Config) admit(ctx context.Context, user string) error {
-	db, e := c.DB(), endsIn(ctx)
-	if db == nil {
-		return errNoPool
+// must lead to the same one. It returns the statement that lets a MySQLUser read the binlog.
+func (c Config) admit(ctx context.Context, user string) (statement string, _ error) {
+	rows, err := c.query(ctx, "SELECT Host, User = '', "+mysql.HasBinlogRole+" FROM mysql.user WHERE CAST(User AS BINARY) IN (UNHEX(?), '')", fmt.Sprintf("%x", user))
+	if err != nil {
+		return "", fmt.Errorf("read the hosts of an account: %w", err)
 	}
-	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), queryTimeout)
-	defer cancel()
 	var accounts []account
-	var one account
-	if err := resultset.Each(ctx, db, "SELECT Host, User = '' FROM mysql.user WHERE CAST(User AS BINARY) IN (UNHEX(?), '')", []any{&one.host, &one.isAnonymous},
-		func() { accounts = append(accounts, one) }, fmt.Sprintf("%x", user)); err != nil {
-		return fmt.Errorf("read the hosts of an account: %w", err)
+	for _, row := range rows {
+		if accounts = append(accounts, account{host: row[0], isAnonymous: row[1] == "1"}); row[2] == "1" {
+			statement = "SET ROLE ALL"
+		}
 	}
-	if !e.chooseAlike(accounts) {
-		return protocol.ServerError{
+	if e := endsIn(ctx); !e.chooseAlike(accounts) {
+		return "", protocol.ServerError{
 			Number: errorAccessDenied, State: "28000", Message: fmt.Sprintf("Access denied for user '%s'@'%s' (using password: YES)", user, e.client),
 		}
 	}
-	return nil
+	return statement, nil
 }
 
 // account is one that a user name may log in to.

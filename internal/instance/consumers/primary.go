@@ -31,11 +31,13 @@ var (
 // the in-sync replicas have acknowledged it, and opened only when they held all earlier ones. No failover can therefore
 // discard what it has executed.
 type primary struct {
-	Config
+	*service
 
 	latest  func() (*wire.Snapshot, <-chan struct{})
 	startID string
 	epoch   int64
+	opened  time.Time
+	tracker tracker
 
 	executed atomic.Pointer[binlog.GTIDs]
 	// reading is held while executed is read, so that the consumers share the queries. read is when the last one ended.

@@ -36,9 +36,7 @@ func refuseSemiSync(d relay.Dump) error {
 }
 
 // refuseDiscarded does for all servers of the history what mysqld does only for its own UUID.
-func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump) error {
-	encoded, _ := protocol.DumpedGTIDs(d.Command) // mysqld refuses a malformed command
-	held, _ := binlog.DecodeGTIDs(encoded)
+func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump, held gtid.Set) error {
 	if held.IsEmpty() {
 		return nil
 	}

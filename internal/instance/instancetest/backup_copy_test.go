@@ -16,6 +16,14 @@ import (
 // applyUser does what the primary does for a MySQLUser whose Secret has the password published.
 func (w *world) applyUser(name, published, password string) {
 	w.t.Helper()
+	w.applyAccount(admin.User{
+		Name: name, Host: "%", Published: published, Password: password, InGracePeriod: true,
+		Grants: []grants.Grant{{Privileges: []string{"SELECT"}, Database: database}},
+	})
+}
+
+func (w *world) applyAccount(user admin.User) {
+	w.t.Helper()
 	manager := func() (string, error) { return w.secrets[naming.KeyManagerPassword], nil }
 	db, err := mysql.OpenPool(w.instances[w.ha.primary].setup.Paths.Socket(), naming.AccountManager, manager, 1)
 	w.must(err)
@@ -23,10 +31,7 @@ func (w *world) applyUser(name, published, password string) {
 	s, err := admin.Open(w.t.Context(), db, func() error { return nil })
 	w.must(err)
 	defer s.Close()
-	_, err = s.ApplyUser(w.t.Context(), admin.User{
-		Name: name, Host: "%", Published: published, Password: password, InGracePeriod: true,
-		Grants: []grants.Grant{{Privileges: []string{"SELECT"}, Database: database}},
-	})
+	_, err = s.ApplyUser(w.t.Context(), user)
 	w.must(err)
 }
 

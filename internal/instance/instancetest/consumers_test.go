@@ -13,7 +13,9 @@ import (
 
 	"github.com/go-sql-driver/mysql"
 
+	"github.com/keelson-dev/mysql-operator/internal/accounts/grants"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/admin"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
@@ -23,6 +25,7 @@ const consumerPassword = "consumer-1"
 
 func TestBinlogConsumers(t *testing.T) {
 	runWithOperator(t, []scenario{
+		{"mysqld's own port refuses a consumer", consumerIsConfined},
 		{"a consumer gets no transaction that a failover discards", consumerGetsNothingDiscarded},
 		{"a consumer that does not read delays nothing", stalledConsumer},
 		{"a consumer cannot acknowledge", consumerCannotAcknowledge},
@@ -43,16 +46,27 @@ func (c *consumer) set() gtid.Set {
 	return c.held.Set()
 }
 
-// beginDump creates the account if it is missing.
-func (w *world) beginDump(port int, held gtid.Set, statements ...string) *protocol.Conn {
+// createConsumer creates the account of a MySQLUser with Debezium's privileges.
+func (w *world) createConsumer() {
 	w.t.Helper()
-	if admin := w.admin(w.ha.primary); admin.query("SELECT COUNT(*) FROM mysql.user WHERE User = 'consumer'") == "0" {
-		admin.exec("CREATE USER consumer IDENTIFIED BY '" + consumerPassword + "'")
-		admin.exec("GRANT REPLICATION SLAVE ON *.* TO consumer")
-	}
+	w.applyAccount(admin.User{
+		Name: "consumer", Host: "%", Password: consumerPassword, Published: consumerPassword, DirectDumps: admin.RefuseDirectDumps,
+		Grants:   []grants.Grant{{Privileges: []string{"SELECT", "RELOAD", "SHOW DATABASES", "REPLICATION SLAVE", "REPLICATION CLIENT"}}},
+		Revision: "1",
+	})
+}
+
+func (w *world) logInConsumer(port int) *protocol.Conn {
+	w.t.Helper()
 	conn, err := protocol.Dial(w.t.Context(), protocol.Login{Address: local(port), User: "consumer", Password: consumerPassword, TLS: w.owner().tls})
 	w.must(err)
 	w.t.Cleanup(conn.Close)
+	return conn
+}
+
+func (w *world) beginDump(port int, held gtid.Set, statements ...string) *protocol.Conn {
+	w.t.Helper()
+	conn := w.logInConsumer(port)
 	const checksumsAndHeartbeats = "SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32', @master_heartbeat_period = 1000000000"
 	for _, statement := range append(statements, checksumsAndHeartbeats) {
 		_, err := conn.Query(statement)
@@ -106,11 +120,33 @@ func (w *world) expectRefusedDump(c *consumer, want string) {
 	}
 }
 
+func consumerIsConfined(w *world) {
+	w.createConsumer()
+	n := w.instances[w.ha.primary]
+	expectDenied := func(port int) {
+		if refusal, _ := errors.AsType[protocol.ServerError](<-w.consume(port, w.executed()).ended); refusal.Number != 1227 {
+			w.t.Errorf("the dump on port %d has ended with %v, want error 1227", port, refusal)
+		}
+	}
+	expectDenied(n.setup.Ports.MySQL)
+	w.beginDump(n.setup.Ports.Binlog, w.executed())
+	w.beginDump(n.setup.Ports.MySQL, w.executed(), "SET ROLE ALL")
+	w.eventually("only the dump that has evaded the refusal is counted", func() bool { return n.metric(`direct_binlog_dumps{user="consumer"}`) == "1" })
+
+	w.beginDump(n.setup.Ports.MySQL, w.executed(), "SET ROLE ALL", "SET @rpl_semi_sync_replica = 1")
+	w.await(n.name, "an account that acknowledges loses the role", func(s *wire.Snapshot) bool { return strings.Contains(s.GetWhy(), "lost the REPLICATION SLAVE") })
+	expectDenied(n.setup.Ports.Binlog)
+	w.createConsumer()
+	w.equal()
+	w.admin(n.name).exec("DROP USER consumer")
+}
+
 // consumerGetsNothingDiscarded compares it with a consumer of mysqld's own port.
 func consumerGetsNothingDiscarded(w *world) {
+	w.createConsumer()
 	old, others := w.ha.primary, w.others()
 	ports := w.instances[old].setup.Ports
-	safe, direct := w.consume(ports.Binlog, w.executed()), w.consume(ports.MySQL, w.executed())
+	safe, direct := w.consume(ports.Binlog, w.executed()), w.consume(ports.MySQL, w.executed(), "SET ROLE ALL")
 	w.connect(old).exec("INSERT INTO ledger VALUES (1)")
 	w.awaitConsumer(safe)
 	w.crashWaiting("INSERT INTO ledger VALUES (2)", others...)
@@ -134,6 +170,7 @@ func consumerGetsNothingDiscarded(w *world) {
 
 // stalledConsumer writes more than the sockets hold.
 func stalledConsumer(w *world) {
+	w.createConsumer()
 	old := w.ha.primary
 	before, app := w.executed(), w.connect(old)
 	w.beginDump(w.instances[old].setup.Ports.Binlog, before)
@@ -151,6 +188,7 @@ func stalledConsumer(w *world) {
 }
 
 func consumerCannotAcknowledge(w *world) {
+	w.createConsumer()
 	port := w.instances[w.ha.primary].setup.Ports.Binlog
 	for _, statement := range []string{"SET @rpl_semi_sync_replica = 1", "SET @rpl_semi_sync_slave = '1'"} {
 		w.expectRefusedDump(w.consume(port, w.executed(), statement), "rpl_semi_sync_replica_enabled=OFF")
@@ -159,9 +197,9 @@ func consumerCannotAcknowledge(w *world) {
 
 // consumerAccountsAreRestricted connects from 127.0.0.2, while mysqld sees 127.0.0.1.
 func consumerAccountsAreRestricted(w *world) {
-	admin := w.admin(w.ha.primary)
+	root := w.admin(w.ha.primary)
 	for _, account := range []string{"both@'127.0.0.%'", "pod@'127.0.0.1'", "elsewhere@'192.0.2.%'", "on_socket@localhost"} {
-		admin.exec("CREATE USER `" + strings.Replace(account, "@", "`@", 1) + " IDENTIFIED BY '" + consumerPassword + "'")
+		root.exec("CREATE USER `" + strings.Replace(account, "@", "`@", 1) + " IDENTIFIED BY '" + consumerPassword + "'")
 	}
 	logIn := func(user string, hasTLS bool) error {
 		cfg := mysql.NewConfig()

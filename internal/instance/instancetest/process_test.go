@@ -123,7 +123,7 @@ func runManager(file string) error {
 		binloghold.New(cfg.Paths),
 		catchup.New(throttling.DB),
 		collector.New(cfg.Paths),
-		consumers.New(consumers.Config{Address: local(s.Ports.Binlog), MySQLPort: uint16(s.Ports.MySQL), DB: throttling.DB}),
+		consumers.New(consumers.Config{Address: local(s.Ports.Binlog), MySQLPort: uint16(s.Ports.MySQL), Paths: cfg.Paths, DB: throttling.DB}),
 		throttling.From(flowcontrol.New(cfg.Paths)),
 		longwrite.New(throttling.DB),
 		locking.From(numbering.New(cfg.Paths)),

@@ -59,6 +59,11 @@ func (p Paths) Probe() string { return filepath.Join(p.Data, naming.DirManager, 
 // BinlogHold returns the file that exists while binlogs must be kept until they are archived.
 func (p Paths) BinlogHold() string { return filepath.Join(p.Data, naming.DirManager, "binlog-hold") }
 
+// ConsumerPositions returns the file that says how far the binlog consumers have read.
+func (p Paths) ConsumerPositions() string {
+	return filepath.Join(p.Data, naming.DirManager, "consumers.json")
+}
+
 // SlowLog returns the slow query log. It is not on the data volume, so that it cannot take the space of the data.
 func (p Paths) SlowLog() string { return filepath.Join(p.Tmp, "mysqld-slow.log") }
 

@@ -25,6 +25,56 @@ const (
 	_ = protoimpl.EnforceVersion(protoimpl.MaxVersion - 20)
 )
 
+// DirectDumps says whether an account with REPLICATION SLAVE may read the binlog on mysqld's own port.
+type DirectDumps int32
+
+const (
+	DirectDumps_DIRECT_DUMPS_UNSPECIFIED DirectDumps = 0 // it may, as in release 0.5.0
+	DirectDumps_DIRECT_DUMPS_KEEP        DirectDumps = 1 // it may if it already may
+	DirectDumps_DIRECT_DUMPS_REFUSE      DirectDumps = 2
+)
+
+// Enum value maps for DirectDumps.
+var (
+	DirectDumps_name = map[int32]string{
+		0: "DIRECT_DUMPS_UNSPECIFIED",
+		1: "DIRECT_DUMPS_KEEP",
+		2: "DIRECT_DUMPS_REFUSE",
+	}
+	DirectDumps_value = map[string]int32{
+		"DIRECT_DUMPS_UNSPECIFIED": 0,
+		"DIRECT_DUMPS_KEEP":        1,
+		"DIRECT_DUMPS_REFUSE":      2,
+	}
+)
+
+func (x DirectDumps) Enum() *DirectDumps {
+	p := new(DirectDumps)
+	*p = x
+	return p
+}
+
+func (x DirectDumps) String() string {
+	return protoimpl.X.EnumStringOf(x.Descriptor(), protoreflect.EnumNumber(x))
+}
+
+func (DirectDumps) Descriptor() protoreflect.EnumDescriptor {
+	return file_accounts_proto_enumTypes[0].Descriptor()
+}
+
+func (DirectDumps) Type() protoreflect.EnumType {
+	return &file_accounts_proto_enumTypes[0]
+}
+
+func (x DirectDumps) Number() protoreflect.EnumNumber {
+	return protoreflect.EnumNumber(x)
+}
+
+// Deprecated: Use DirectDumps.Descriptor instead.
+func (DirectDumps) EnumDescriptor() ([]byte, []int) {
+	return file_accounts_proto_rawDescGZIP(), []int{0}
+}
+
 // Requester is the namespace of a MySQLUser or MySQLDatabase.
 type Requester struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -488,8 +538,9 @@ type UserRequest struct {
 	Revision      string     `protobuf:"bytes,10,opt,name=revision,proto3" json:"revision,omitempty"` // differs for each change of the spec
 	// deleted_at is when the MySQLUser was deleted, in Unix seconds, if DropUser is called afterwards. From release 0.6.0,
 	// an account that was created with SQL since then stays.
-	DeletedAt     int64 `protobuf:"varint,11,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"`
-	ExpiresAt     int64 `protobuf:"varint,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // when the account is locked, in Unix seconds; 0 for never
+	DeletedAt     int64       `protobuf:"varint,11,opt,name=deleted_at,json=deletedAt,proto3" json:"deleted_at,omitempty"`
+	ExpiresAt     int64       `protobuf:"varint,12,opt,name=expires_at,json=expiresAt,proto3" json:"expires_at,omitempty"` // when the account is locked, in Unix seconds; 0 for never
+	DirectDumps   DirectDumps `protobuf:"varint,13,opt,name=direct_dumps,json=directDumps,proto3,enum=keelson.wire.v1.DirectDumps" json:"direct_dumps,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -608,6 +659,13 @@ func (x *UserRequest) GetExpiresAt() int64 {
 	return 0
 }
 
+func (x *UserRequest) GetDirectDumps() DirectDumps {
+	if x != nil {
+		return x.DirectDumps
+	}
+	return DirectDumps_DIRECT_DUMPS_UNSPECIFIED
+}
+
 type UserReply struct {
 	state           protoimpl.MessageState `protogen:"open.v1"`
 	Changes         []string               `protobuf:"bytes,1,rep,name=changes,proto3" json:"changes,omitempty"`                                         // the differences that were removed, for users
@@ -623,8 +681,12 @@ type UserReply struct {
 	SharedDatabases    []string `protobuf:"bytes,10,rep,name=shared_databases,json=sharedDatabases,proto3" json:"shared_databases,omitempty"`          // those of other tenants to which the account may write
 	Dropped            bool     `protobuf:"varint,11,opt,name=dropped,proto3" json:"dropped,omitempty"`                                                // DropUser has dropped the account. Release 0.5.0 does not report it
 	Expired            bool     `protobuf:"varint,12,opt,name=expired,proto3" json:"expired,omitempty"`                                                // expires_at has passed on the primary's clock
-	unknownFields      protoimpl.UnknownFields
-	sizeCache          protoimpl.SizeCache
+	// These are the fields of admin.UserResult.
+	ReadsBinlog    bool `protobuf:"varint,13,opt,name=reads_binlog,json=readsBinlog,proto3" json:"reads_binlog,omitempty"`
+	DirectDumps    bool `protobuf:"varint,14,opt,name=direct_dumps,json=directDumps,proto3" json:"direct_dumps,omitempty"`
+	AllRolesActive bool `protobuf:"varint,15,opt,name=all_roles_active,json=allRolesActive,proto3" json:"all_roles_active,omitempty"`
+	unknownFields  protoimpl.UnknownFields
+	sizeCache      protoimpl.SizeCache
 }
 
 func (x *UserReply) Reset() {
@@ -741,6 +803,27 @@ func (x *UserReply) GetExpired() bool {
 	return false
 }
 
+func (x *UserReply) GetReadsBinlog() bool {
+	if x != nil {
+		return x.ReadsBinlog
+	}
+	return false
+}
+
+func (x *UserReply) GetDirectDumps() bool {
+	if x != nil {
+		return x.DirectDumps
+	}
+	return false
+}
+
+func (x *UserReply) GetAllRolesActive() bool {
+	if x != nil {
+		return x.AllRolesActive
+	}
+	return false
+}
+
 var File_accounts_proto protoreflect.FileDescriptor
 
 const file_accounts_proto_rawDesc = "" +
@@ -781,7 +864,7 @@ const file_accounts_proto_rawDesc = "" +
 	"privileges\x12\x1a\n" +
 	"\bdatabase\x18\x02 \x01(\tR\bdatabase\x12\x14\n" +
 	"\x05table\x18\x03 \x01(\tR\x05table\x12)\n" +
-	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\xcb\x03\n" +
+	"\x10database_pattern\x18\x04 \x01(\tR\x0fdatabasePattern\"\x8c\x04\n" +
 	"\vUserRequest\x120\n" +
 	"\x04term\x18\x01 \x01(\v2\x1c.keelson.wire.v1.PrimaryTermR\x04term\x12\x12\n" +
 	"\x04name\x18\x02 \x01(\tR\x04name\x12\x12\n" +
@@ -797,7 +880,8 @@ const file_accounts_proto_rawDesc = "" +
 	"\n" +
 	"deleted_at\x18\v \x01(\x03R\tdeletedAt\x12\x1d\n" +
 	"\n" +
-	"expires_at\x18\f \x01(\x03R\texpiresAt\"\xb0\x03\n" +
+	"expires_at\x18\f \x01(\x03R\texpiresAt\x12?\n" +
+	"\fdirect_dumps\x18\r \x01(\x0e2\x1c.keelson.wire.v1.DirectDumpsR\vdirectDumps\"\xa0\x04\n" +
 	"\tUserReply\x12\x18\n" +
 	"\achanges\x18\x01 \x03(\tR\achanges\x12\x1a\n" +
 	"\bfailures\x18\x02 \x03(\tR\bfailures\x12\x1a\n" +
@@ -811,7 +895,14 @@ const file_accounts_proto_rawDesc = "" +
 	"\x10shared_databases\x18\n" +
 	" \x03(\tR\x0fsharedDatabases\x12\x18\n" +
 	"\adropped\x18\v \x01(\bR\adropped\x12\x18\n" +
-	"\aexpired\x18\f \x01(\bR\aexpired2\xcf\x05\n" +
+	"\aexpired\x18\f \x01(\bR\aexpired\x12!\n" +
+	"\freads_binlog\x18\r \x01(\bR\vreadsBinlog\x12!\n" +
+	"\fdirect_dumps\x18\x0e \x01(\bR\vdirectDumps\x12(\n" +
+	"\x10all_roles_active\x18\x0f \x01(\bR\x0eallRolesActive*[\n" +
+	"\vDirectDumps\x12\x1c\n" +
+	"\x18DIRECT_DUMPS_UNSPECIFIED\x10\x00\x12\x15\n" +
+	"\x11DIRECT_DUMPS_KEEP\x10\x01\x12\x17\n" +
+	"\x13DIRECT_DUMPS_REFUSE\x10\x022\xcf\x05\n" +
 	"\bAccounts\x12Q\n" +
 	"\rApplyDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12P\n" +
 	"\fDropDatabase\x12 .keelson.wire.v1.DatabaseRequest\x1a\x1e.keelson.wire.v1.DatabaseReply\x12E\n" +
@@ -835,50 +926,53 @@ func file_accounts_proto_rawDescGZIP() []byte {
 	return file_accounts_proto_rawDescData
 }
 
+var file_accounts_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
 var file_accounts_proto_msgTypes = make([]protoimpl.MessageInfo, 9)
 var file_accounts_proto_goTypes = []any{
-	(*Requester)(nil),       // 0: keelson.wire.v1.Requester
-	(*TenantsRequest)(nil),  // 1: keelson.wire.v1.TenantsRequest
-	(*TenantsReply)(nil),    // 2: keelson.wire.v1.TenantsReply
-	(*PrimaryTerm)(nil),     // 3: keelson.wire.v1.PrimaryTerm
-	(*DatabaseRequest)(nil), // 4: keelson.wire.v1.DatabaseRequest
-	(*DatabaseReply)(nil),   // 5: keelson.wire.v1.DatabaseReply
-	(*UserGrant)(nil),       // 6: keelson.wire.v1.UserGrant
-	(*UserRequest)(nil),     // 7: keelson.wire.v1.UserRequest
-	(*UserReply)(nil),       // 8: keelson.wire.v1.UserReply
+	(DirectDumps)(0),        // 0: keelson.wire.v1.DirectDumps
+	(*Requester)(nil),       // 1: keelson.wire.v1.Requester
+	(*TenantsRequest)(nil),  // 2: keelson.wire.v1.TenantsRequest
+	(*TenantsReply)(nil),    // 3: keelson.wire.v1.TenantsReply
+	(*PrimaryTerm)(nil),     // 4: keelson.wire.v1.PrimaryTerm
+	(*DatabaseRequest)(nil), // 5: keelson.wire.v1.DatabaseRequest
+	(*DatabaseReply)(nil),   // 6: keelson.wire.v1.DatabaseReply
+	(*UserGrant)(nil),       // 7: keelson.wire.v1.UserGrant
+	(*UserRequest)(nil),     // 8: keelson.wire.v1.UserRequest
+	(*UserReply)(nil),       // 9: keelson.wire.v1.UserReply
 }
 var file_accounts_proto_depIdxs = []int32{
-	6,  // 0: keelson.wire.v1.Requester.allowed_grants:type_name -> keelson.wire.v1.UserGrant
-	3,  // 1: keelson.wire.v1.TenantsRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
-	0,  // 2: keelson.wire.v1.TenantsRequest.allowed:type_name -> keelson.wire.v1.Requester
-	3,  // 3: keelson.wire.v1.DatabaseRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
-	0,  // 4: keelson.wire.v1.DatabaseRequest.requester:type_name -> keelson.wire.v1.Requester
-	3,  // 5: keelson.wire.v1.UserRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
-	6,  // 6: keelson.wire.v1.UserRequest.grants:type_name -> keelson.wire.v1.UserGrant
-	0,  // 7: keelson.wire.v1.UserRequest.requester:type_name -> keelson.wire.v1.Requester
-	4,  // 8: keelson.wire.v1.Accounts.ApplyDatabase:input_type -> keelson.wire.v1.DatabaseRequest
-	4,  // 9: keelson.wire.v1.Accounts.DropDatabase:input_type -> keelson.wire.v1.DatabaseRequest
-	7,  // 10: keelson.wire.v1.Accounts.ApplyUser:input_type -> keelson.wire.v1.UserRequest
-	7,  // 11: keelson.wire.v1.Accounts.DropUser:input_type -> keelson.wire.v1.UserRequest
-	1,  // 12: keelson.wire.v1.Accounts.CheckRequesters:input_type -> keelson.wire.v1.TenantsRequest
-	1,  // 13: keelson.wire.v1.Accounts.ListTenants:input_type -> keelson.wire.v1.TenantsRequest
-	1,  // 14: keelson.wire.v1.Accounts.RestrictTenants:input_type -> keelson.wire.v1.TenantsRequest
-	1,  // 15: keelson.wire.v1.Accounts.EndTenantSessions:input_type -> keelson.wire.v1.TenantsRequest
-	7,  // 16: keelson.wire.v1.Accounts.CheckExpiry:input_type -> keelson.wire.v1.UserRequest
-	5,  // 17: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	5,  // 18: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
-	8,  // 19: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
-	8,  // 20: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
-	2,  // 21: keelson.wire.v1.Accounts.CheckRequesters:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 22: keelson.wire.v1.Accounts.ListTenants:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 23: keelson.wire.v1.Accounts.RestrictTenants:output_type -> keelson.wire.v1.TenantsReply
-	2,  // 24: keelson.wire.v1.Accounts.EndTenantSessions:output_type -> keelson.wire.v1.TenantsReply
-	8,  // 25: keelson.wire.v1.Accounts.CheckExpiry:output_type -> keelson.wire.v1.UserReply
-	17, // [17:26] is the sub-list for method output_type
-	8,  // [8:17] is the sub-list for method input_type
-	8,  // [8:8] is the sub-list for extension type_name
-	8,  // [8:8] is the sub-list for extension extendee
-	0,  // [0:8] is the sub-list for field type_name
+	7,  // 0: keelson.wire.v1.Requester.allowed_grants:type_name -> keelson.wire.v1.UserGrant
+	4,  // 1: keelson.wire.v1.TenantsRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	1,  // 2: keelson.wire.v1.TenantsRequest.allowed:type_name -> keelson.wire.v1.Requester
+	4,  // 3: keelson.wire.v1.DatabaseRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	1,  // 4: keelson.wire.v1.DatabaseRequest.requester:type_name -> keelson.wire.v1.Requester
+	4,  // 5: keelson.wire.v1.UserRequest.term:type_name -> keelson.wire.v1.PrimaryTerm
+	7,  // 6: keelson.wire.v1.UserRequest.grants:type_name -> keelson.wire.v1.UserGrant
+	1,  // 7: keelson.wire.v1.UserRequest.requester:type_name -> keelson.wire.v1.Requester
+	0,  // 8: keelson.wire.v1.UserRequest.direct_dumps:type_name -> keelson.wire.v1.DirectDumps
+	5,  // 9: keelson.wire.v1.Accounts.ApplyDatabase:input_type -> keelson.wire.v1.DatabaseRequest
+	5,  // 10: keelson.wire.v1.Accounts.DropDatabase:input_type -> keelson.wire.v1.DatabaseRequest
+	8,  // 11: keelson.wire.v1.Accounts.ApplyUser:input_type -> keelson.wire.v1.UserRequest
+	8,  // 12: keelson.wire.v1.Accounts.DropUser:input_type -> keelson.wire.v1.UserRequest
+	2,  // 13: keelson.wire.v1.Accounts.CheckRequesters:input_type -> keelson.wire.v1.TenantsRequest
+	2,  // 14: keelson.wire.v1.Accounts.ListTenants:input_type -> keelson.wire.v1.TenantsRequest
+	2,  // 15: keelson.wire.v1.Accounts.RestrictTenants:input_type -> keelson.wire.v1.TenantsRequest
+	2,  // 16: keelson.wire.v1.Accounts.EndTenantSessions:input_type -> keelson.wire.v1.TenantsRequest
+	8,  // 17: keelson.wire.v1.Accounts.CheckExpiry:input_type -> keelson.wire.v1.UserRequest
+	6,  // 18: keelson.wire.v1.Accounts.ApplyDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	6,  // 19: keelson.wire.v1.Accounts.DropDatabase:output_type -> keelson.wire.v1.DatabaseReply
+	9,  // 20: keelson.wire.v1.Accounts.ApplyUser:output_type -> keelson.wire.v1.UserReply
+	9,  // 21: keelson.wire.v1.Accounts.DropUser:output_type -> keelson.wire.v1.UserReply
+	3,  // 22: keelson.wire.v1.Accounts.CheckRequesters:output_type -> keelson.wire.v1.TenantsReply
+	3,  // 23: keelson.wire.v1.Accounts.ListTenants:output_type -> keelson.wire.v1.TenantsReply
+	3,  // 24: keelson.wire.v1.Accounts.RestrictTenants:output_type -> keelson.wire.v1.TenantsReply
+	3,  // 25: keelson.wire.v1.Accounts.EndTenantSessions:output_type -> keelson.wire.v1.TenantsReply
+	9,  // 26: keelson.wire.v1.Accounts.CheckExpiry:output_type -> keelson.wire.v1.UserReply
+	18, // [18:27] is the sub-list for method output_type
+	9,  // [9:18] is the sub-list for method input_type
+	9,  // [9:9] is the sub-list for extension type_name
+	9,  // [9:9] is the sub-list for extension extendee
+	0,  // [0:9] is the sub-list for field type_name
 }
 
 func init() { file_accounts_proto_init() }
@@ -891,13 +985,14 @@ func file_accounts_proto_init() {
 		File: protoimpl.DescBuilder{
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_accounts_proto_rawDesc), len(file_accounts_proto_rawDesc)),
-			NumEnums:      0,
+			NumEnums:      1,
 			NumMessages:   9,
 			NumExtensions: 0,
 			NumServices:   1,
 		},
 		GoTypes:           file_accounts_proto_goTypes,
 		DependencyIndexes: file_accounts_proto_depIdxs,
+		EnumInfos:         file_accounts_proto_enumTypes,
 		MessageInfos:      file_accounts_proto_msgTypes,
 	}.Build()
 	File_accounts_proto = out.File

@@ -2,6 +2,8 @@
 
 package naming
 
+import "strings"
+
 // MaxReadReplicas is the API's maximum for spec.readReplicas.
 const MaxReadReplicas = 8
 
@@ -17,6 +19,11 @@ const OwnerReadReplicas = "mysql-operator/read-replicas"
 // ReadReplicaSet returns the name of the read replicas' StatefulSet and PodDisruptionBudget. The API rejects a cluster
 // name with this suffix, so the name cannot be that of another cluster's objects.
 func ReadReplicaSet(cluster string) string { return cluster + "--read" }
+
+// IsReadReplicaName reports whether the name of an instance of any cluster is that of a read replica.
+func IsReadReplicaName(name string) bool {
+	return strings.HasSuffix(strings.TrimRight(name, "0123456789"), ReadReplicaSet("")+"-")
+}
 
 // ReadReplica returns the name of a read replica, used for its pod, its certificate and in logs.
 func ReadReplica(cluster string, ordinal int) string {

@@ -27,7 +27,10 @@ func (s *Session) applyPrivileges(ctx context.Context, want User, result *UserRe
 	}
 	list := s.withoutUnusablePatterns(want.Grants, result)
 	declared := append(grants.OfCreator(own, list, s.server), grants.Expand(list, s.server)...)
-	if declared, err = s.withholdReplication(ctx, want, declared, result); err != nil {
+	if declared, err = s.withholdReplication(ctx, want, declared, result); err == nil {
+		declared, err = s.confineReplication(ctx, want, have, declared, result)
+	}
+	if err != nil {
 		return err
 	}
 	for _, c := range grants.Diff(have, declared) {

@@ -12,13 +12,54 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
 
+// DirectDumps says whether an account with REPLICATION SLAVE may read the binlog on mysqld's own port.
+type DirectDumps int
+
+// The values are those of wire.DirectDumps.
+const (
+	GrantDirectDumps DirectDumps = iota
+	// KeepDirectDumps lets it if it already may.
+	KeepDirectDumps
+	RefuseDirectDumps
+)
+
+func replicationSlave() grants.Privilege { return grants.Privilege{Name: grants.ReplicationSlave} }
+
+func binlogRole() grants.Privilege {
+	return grants.Privilege{Level: grants.Role, Schema: mysql.BinlogRoleUser, Object: mysql.BinlogRoleHost}
+}
+
+// confineReplication replaces REPLICATION SLAVE in the declared privileges with the role that has it.
+func (s *Session) confineReplication(ctx context.Context, want User, have, declared []grants.Privilege, result *UserResult) ([]grants.Privilege, error) {
+	if result.ReadsBinlog = slices.Contains(declared, replicationSlave()); !result.ReadsBinlog {
+		return declared, nil
+	}
+	if want.DirectDumps == GrantDirectDumps || want.DirectDumps == KeepDirectDumps && slices.Contains(have, replicationSlave()) {
+		result.DirectDumps = true
+		return declared, nil
+	}
+	var exists bool
+	err := s.conn.QueryRowContext(ctx, `SELECT @@GLOBAL.activate_all_roles_on_login, COUNT(*) FROM mysql.user
+		WHERE User = ? AND Host = ? AND Repl_slave_priv = 'Y'`, mysql.BinlogRoleUser, mysql.BinlogRoleHost).Scan(&result.AllRolesActive, &exists)
+	if err != nil {
+		return nil, fmt.Errorf("read the role of binlog consumers: %w", err)
+	}
+	const change = "create the role of binlog consumers"
+	if !exists {
+		if err = s.write(ctx, change, "CREATE ROLE IF NOT EXISTS "+mysql.BinlogRole); err == nil {
+			err = s.write(ctx, change, "GRANT "+grants.ReplicationSlave+" ON *.* TO "+mysql.BinlogRole)
+		}
+	}
+	return append(slices.DeleteFunc(declared, func(p grants.Privilege) bool { return p == replicationSlave() }), binlogRole()), err
+}
+
 // withholdReplication removes REPLICATION SLAVE from the privileges of an account that has acknowledged commits, until
 // its revision changes. The primary has revoked the privilege only locally, so the first call replicates that.
 func (s *Session) withholdReplication(ctx context.Context, want User, declared []grants.Privilege, result *UserResult) ([]grants.Privilege, error) {
 	var mark string
 	var replicates bool
 	err := s.conn.QueryRowContext(ctx, `SELECT COALESCE(User_attributes ->> '$.metadata.`+mysql.AttributeAcknowledged+`', ''),
-		Repl_slave_priv = 'Y' FROM mysql.user WHERE User = ? AND Host = ?`, want.Name, want.Host).Scan(&mark, &replicates)
+		Repl_slave_priv = 'Y' OR `+mysql.HasBinlogRole+` FROM mysql.user WHERE User = ? AND Host = ?`, want.Name, want.Host).Scan(&mark, &replicates)
 	if err != nil {
 		return nil, fmt.Errorf("read the account's attributes: %w", err)
 	}
@@ -26,8 +67,7 @@ func (s *Session) withholdReplication(ctx context.Context, want User, declared [
 	case mark == "", mark == mysql.AcknowledgedHere && replicates: // not revoked yet, or granted again with SQL
 		return declared, nil
 	case mark == mysql.AcknowledgedHere:
-		revoke := "REVOKE " + grants.ReplicationSlave + " ON *.* FROM " + want.String()
-		if err = s.write(ctx, revoke, revoke); err == nil {
+		if err = s.repeatRevocation(ctx, want.Account); err == nil {
 			err = s.setAcknowledged(ctx, want.Account, &want.Revision)
 		}
 	case mark != want.Revision:
@@ -36,6 +76,19 @@ func (s *Session) withholdReplication(ctx context.Context, want User, declared [
 	left := slices.DeleteFunc(declared, func(p grants.Privilege) bool { return p.Name == grants.ReplicationSlave })
 	result.ReplicationRevoked = len(left) < len(declared)
 	return left, err
+}
+
+// repeatRevocation creates the role, because it does not know which of the two the account had.
+func (s *Session) repeatRevocation(ctx context.Context, a Account) error {
+	for _, statement := range []string{
+		"REVOKE " + grants.ReplicationSlave + " ON *.* FROM " + a.String(),
+		"CREATE ROLE IF NOT EXISTS " + mysql.BinlogRole, "REVOKE " + mysql.BinlogRole + " FROM " + a.String(),
+	} {
+		if err := s.write(ctx, statement, statement); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // setAcknowledged removes the attribute if revision is nil.

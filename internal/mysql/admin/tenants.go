@@ -88,7 +88,7 @@ func (s *Session) RestrictTenant(ctx context.Context, r Requester) (changes []st
 		return nil, err
 	}
 	for account, have := range accounts {
-		for _, c := range grants.Diff(limit.Excess(have, s.server), nil) {
+		for _, c := range grants.Diff(s.excess(limit, have), nil) {
 			change, err := s.changePrivileges(ctx, account, c)
 			if err != nil {
 				return changes, err
@@ -97,6 +97,16 @@ func (s *Session) RestrictTenant(ctx context.Context, r Requester) (changes []st
 		}
 	}
 	return changes, s.recordAllowed(ctx, r, limit)
+}
+
+// excess counts the role of binlog consumers as the privilege that it has.
+func (s *Session) excess(limit grants.Limit, have []grants.Privilege) []grants.Privilege {
+	others := slices.DeleteFunc(slices.Clone(have), func(p grants.Privilege) bool { return p == binlogRole() })
+	excess := limit.Excess(others, s.server)
+	if len(others) < len(have) && len(limit.Excess([]grants.Privilege{replicationSlave()}, s.server)) > 0 {
+		return append(excess, binlogRole())
+	}
+	return excess
 }
 
 // readTenantPrivileges reads the levels that a MySQLUser can give, with one query for all accounts of a namespace.
@@ -108,6 +118,7 @@ func (s *Session) readTenantPrivileges(ctx context.Context, namespace string) (m
 	}{
 		{grants.Global, "user", `'', '', '', CONCAT_WS(',', ` + globalColumns + `)`, ``},
 		{grants.Global, "global_grants", `'', '', '', PRIV`, ``},
+		{grants.Role, "user", `'` + mysql.BinlogRoleUser + `', '` + mysql.BinlogRoleHost + `', '', ''`, ` AND ` + mysql.HasBinlogRole},
 		{grants.Database, "db", `Db, '', '', CONCAT_WS(',', ` + databaseColumns + `)`, ``},
 		{grants.Table, "tables_priv", `Db, Table_name, '', Table_priv`, ` AND Table_priv <> ''`},
 		{grants.Procedure, "procs_priv", `Db, Routine_name, '', Proc_priv`, ` AND Routine_type = 'PROCEDURE'`},

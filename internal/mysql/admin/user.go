@@ -40,6 +40,8 @@ type User struct {
 	// Expires is when the account is locked, in Unix seconds, or 0. Expired is true once that time has come.
 	Expires int64
 	Expired bool
+
+	DirectDumps DirectDumps
 }
 
 // UserResult describes what ApplyUser did. It holds no credentials.
@@ -51,6 +53,9 @@ type UserResult struct {
 	PasswordPending, HasOldPassword bool
 	// ReplicationRevoked is true if REPLICATION SLAVE is withheld, because the account has acknowledged commits.
 	ReplicationRevoked bool
+	// ReadsBinlog is true if the account has that privilege. It has it on every port if it has it directly, or if every
+	// login activates its role.
+	ReadsBinlog, DirectDumps, AllRolesActive bool
 }
 
 // storedUser is a row of mysql.user.

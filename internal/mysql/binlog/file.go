@@ -42,6 +42,8 @@ type fileScan struct {
 	found, substantial *collector
 	// ended, if not nil, is called for each complete transaction.
 	ended func(tx)
+	// headerOnly ends the scan at the first transaction.
+	headerOnly bool
 
 	previous  gtid.Set
 	header    int64 // where the first transaction begins
@@ -95,7 +97,7 @@ func (s *fileScan) scan(path string) error {
 		if err != nil {
 			return err
 		}
-		if !more {
+		if !more || s.headerOnly && s.current.open {
 			break
 		}
 	}

@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
@@ -149,3 +150,6 @@ func Begins(event []byte) (_ GTID, begins bool, _ error) {
 	i, err := decode(event[headerSize:])
 	return GTID{UUID: i.uuid, Tag: i.tag, Number: i.number}, true, err
 }
+
+// Timestamp returns the time in the header of an event, to the second.
+func Timestamp(event []byte) time.Time { return time.Unix(int64(binary.LittleEndian.Uint32(event)), 0) }

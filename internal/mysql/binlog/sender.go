@@ -29,9 +29,11 @@ type EventWriter interface {
 // It uses its own file names and positions, because a replica stops at a heartbeat that does not match the events that
 // it has received. It uses its own server_id, because a replica silently drops events that have the replica's.
 type Sender struct {
-	mu       sync.Mutex
-	out      EventWriter
+	mu  sync.Mutex
+	out EventWriter
+	// serverID is 0 if the events keep theirs.
 	serverID uint32
+	name     string
 	format   Format
 	files    int
 	position Position
@@ -45,8 +47,19 @@ type Sender struct {
 // NewSender begins a dump to a replica that expects CRC32 checksums. Without the format description, the replica would
 // decode heartbeats in the format of its last connection, and keep a partial transaction of that connection open.
 func NewSender(out EventWriter, serverID uint32) *Sender {
-	s := &Sender{out: out, serverID: serverID, format: initialFormat()}
+	s := &Sender{out: out, serverID: serverID, name: "feed", format: initialFormat()}
 	_ = s.BeginFile(s.format) // the next write or flush returns the error
+	return s
+}
+
+// NewPlainSender is NewSender for any client, with another name for the files. Events keep their server_id. checksums
+// says whether the client expects one before the first format description.
+func NewPlainSender(out EventWriter, name string, checksums bool) *Sender { //nolint:revive // it is a setting of the client
+	s := &Sender{out: out, name: name, format: initialFormat()}
+	if !checksums {
+		s.format[len(s.format)-checksumAt] = 0
+	}
+	_ = s.BeginFile(initialFormat()) // the next write or flush returns the error
 	return s
 }
 
@@ -61,7 +74,7 @@ func (s *Sender) BeginFile(format Format) error {
 
 func (s *Sender) rotate() {
 	s.files++
-	s.position = Position{File: fmt.Sprintf("feed.%06d", s.files), Offset: int64(len(Magic))}
+	s.position = Position{File: fmt.Sprintf("%s.%06d", s.name, s.files), Offset: int64(len(Magic))}
 	offset := binary.LittleEndian.AppendUint64(nil, uint64(len(Magic)))
 	s.writeArtificial(eventRotate, 0, append(offset, s.position.File...))
 }
@@ -134,7 +147,9 @@ func (s *Sender) writeHeader(event []byte) {
 	header := append(s.scratch[:0], event[:headerSize]...)
 	size := int(binary.LittleEndian.Uint32(header[sizeOffset:]))
 	s.position.Offset += int64(size)
-	binary.LittleEndian.PutUint32(header[serverIDOffset:], s.serverID)
+	if s.serverID != 0 {
+		binary.LittleEndian.PutUint32(header[serverIDOffset:], s.serverID)
+	}
 	binary.LittleEndian.PutUint32(header[endOffset:], uint32(s.position.Offset)) //nolint:gosec // wraps as in MySQL
 	s.unwritten, s.trailer, s.sum = size-headerSize, s.format.trailer(), crc32.ChecksumIEEE(header)
 	if header[typeOffset] == eventFormat {

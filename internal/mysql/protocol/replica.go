@@ -37,15 +37,12 @@ type Server struct {
 
 // Replica is the connection of a replica that has asked for a dump by GTID.
 type Replica struct {
+	Events
+
 	// GTIDs is the encoded set that the replica has.
 	GTIDs []byte
 
 	conn *Conn
-	out  *bufio.Writer
-	// unwritten is the rest of the current event, and room the rest of the current packet. continued is true if
-	// another packet of the event must follow, even an empty one.
-	unwritten, room int
-	continued       bool
 }
 
 // Accept logs a replica in and answers it until it asks for a dump. The context limits only that.
@@ -158,7 +155,7 @@ func newReplica(c *Conn, request []byte) (*Replica, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &Replica{GTIDs: set, conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer)}, nil
+	return &Replica{GTIDs: set, conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer), sequence: &c.sequence}, nil
 }
 
 // DumpedGTIDs returns the encoded set of COM_BINLOG_DUMP_GTID.
@@ -174,45 +171,22 @@ func DumpedGTIDs(request []byte) ([]byte, error) {
 	return request[setAt:], nil
 }
 
+// WithDumpedGTIDs replaces that set in a valid request.
+func WithDumpedGTIDs(request, set []byte) []byte {
+	const sizeSize = 4
+	old, _ := DumpedGTIDs(request)
+	head := bytes.Clone(request[:len(request)-len(old)-sizeSize])
+	return append(binary.LittleEndian.AppendUint32(head, uint32(len(set))), set...) //nolint:gosec // far below 4 GiB
+}
+
+// DumpWaits reports whether a valid COM_BINLOG_DUMP_GTID waits for new transactions. With the server_id 0, none does.
+func DumpWaits(request []byte) bool {
+	const nonBlocking = 1
+	return request[1]&nonBlocking == 0 && binary.LittleEndian.Uint32(request[3:]) != 0
+}
+
 // AwaitClose returns when either side closes the connection. It has no deadline, because a replica sends nothing during
 // a dump. It may be called concurrently with the other methods.
 func (r *Replica) AwaitClose() {
 	_, _ = r.conn.transport.Read(make([]byte, 1)) // data can only be COM_QUIT
 }
-
-// BeginEvent announces that the next size bytes to be written are one event.
-func (r *Replica) BeginEvent(size int) {
-	r.unwritten = size + 1
-	r.beginPacket()
-	_ = r.out.WriteByte(ReplyOK) // the next Write or Flush returns the error
-	r.unwritten, r.room = r.unwritten-1, r.room-1
-}
-
-func (r *Replica) beginPacket() {
-	r.room = min(r.unwritten, MaxPayload)
-	r.continued = r.room == MaxPayload
-	binary.LittleEndian.PutUint32(r.conn.header[:], uint32(r.room&MaxPayload)|uint32(r.conn.sequence)<<24)
-	r.conn.sequence++
-	_, _ = r.out.Write(r.conn.header[:]) // the next Write or Flush returns the error
-}
-
-// Write buffers a part of the current event. After an error, all further writes fail.
-func (r *Replica) Write(p []byte) (int, error) {
-	if len(p) > r.unwritten {
-		return 0, io.ErrShortWrite
-	}
-	for rest := p; len(rest) > 0; {
-		n, err := r.out.Write(rest[:min(len(rest), r.room)])
-		if err != nil {
-			return 0, err
-		}
-		rest, r.unwritten, r.room = rest[n:], r.unwritten-n, r.room-n
-		if r.room == 0 && r.continued {
-			r.beginPacket()
-		}
-	}
-	return len(p), nil
-}
-
-// Flush sends what has been buffered.
-func (r *Replica) Flush() error { return r.out.Flush() }

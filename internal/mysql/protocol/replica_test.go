@@ -13,7 +13,7 @@ import (
 func TestReplicaSplitsEventsIntoPackets(t *testing.T) {
 	var got, want bytes.Buffer
 	whole := &Conn{transport: bufferConn{buffer: &want}}
-	replica := &Replica{conn: &Conn{}, out: bufio.NewWriter(&got)}
+	replica := &Events{sequence: new(byte), out: bufio.NewWriter(&got)}
 	for _, size := range []int{30, MaxPayload - 2, MaxPayload - 1, MaxPayload, 1} {
 		event := bytes.Repeat([]byte{7}, size)
 		err := whole.writePacket(append([]byte{ReplyOK}, event...))

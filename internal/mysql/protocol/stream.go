@@ -41,6 +41,8 @@ type Stream struct {
 	unread int
 	out    *[flushSize]byte
 	filled int
+	// shift is added to the numbers of the packets that are passed to this Stream.
+	shift byte
 }
 
 // socketReader lies below TLS, which buffers too.
@@ -159,7 +161,7 @@ func (s *Stream) Pass(to *Stream, prefix []byte, see func([]byte)) error {
 		return ErrTooLarge
 	}
 	for {
-		err := to.writePacket(size, s.header[3], prefix)
+		err := to.writePacket(size, s.header[3]+to.shift, prefix)
 		for err == nil && s.unread > 0 {
 			err = s.passPiece(to, see)
 		}

@@ -15,6 +15,7 @@ import (
 type Dump struct {
 	Instance       Instance
 	Client, Server *protocol.Stream
+	User           string
 	Command        []byte
 
 	session *session
@@ -28,6 +29,9 @@ func (d Dump) Select(expression string) (string, error) {
 	}
 	return string(a.row[0]), nil
 }
+
+// Run runs a statement in the session. It must precede Begin.
+func (d Dump) Run(statement string) error { return d.session.server.run(statement) }
 
 // Begin passes the command on. The session ends if the client sends anything else, or leaves.
 func (d Dump) Begin() error {
@@ -51,6 +55,7 @@ func (s *session) dump(ctx context.Context, size int) error {
 	}
 	s.pause()
 	return s.refuse(s.relay.config.Dump(ctx, Dump{
-		Instance: s.server.instance, Client: s.client, Server: s.server.Stream, Command: bytes.Clone(command), session: s,
+		Instance: s.server.instance, Client: s.client, Server: s.server.Stream,
+		User: s.account.hello.User, Command: bytes.Clone(command), session: s,
 	}))
 }

@@ -68,7 +68,14 @@ func (s *session) adaptQuery(ctx context.Context, x *exchange, prefix []byte, si
 	text, isPlain := bytes.CutPrefix(prefix[1:], []byte(s.server.queryPrefix()))
 	x.words.hasAttributes = !isPlain
 	x.see(prefix[1:])
-	if !isPlain || len(prefix) < size || x.words.end()&(saysUse|saysKill) == 0 {
+	if !isPlain || len(prefix) < size {
+		return prefix
+	} else if rewrite := s.relay.config.Rewrite; rewrite != nil {
+		if other := rewrite(ctx, s.server.instance, text); other != "" {
+			return append([]byte{protocol.CommandQuery}, s.server.queryArgument(other)...)
+		}
+	}
+	if x.words.end()&(saysUse|saysKill) == 0 {
 		return prefix
 	}
 	x.argument = bytes.Clone(text)

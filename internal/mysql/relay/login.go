@@ -237,12 +237,23 @@ func (d *dialogue) finish(ctx context.Context, ok []byte) error {
 	} else if d.plugin != "" && len(bytes.TrimSuffix(d.proof, []byte{0})) == 0 {
 		d.account.password = []byte{}
 	}
-	if admit := d.relay.config.Admit; admit != nil {
-		if err := admit(ctx, d.account.hello.User); err != nil {
-			return err
-		}
+	if err := d.admit(ctx); err != nil {
+		return err
 	}
 	return d.client.Send(ok)
+}
+
+func (s *session) admit(ctx context.Context) error {
+	if s.relay.config.Admit == nil {
+		return nil
+	}
+	statement, err := s.relay.config.Admit(ctx, s.account.hello.User)
+	if statement != "" {
+		if _, err = s.server.query(statement); isLasting(err) { // as for an expired password, which the client can change
+			return nil
+		}
+	}
+	return err
 }
 
 func (s *session) isEncrypted() bool { return s.clientCapabilities.Has(protocol.WithTLS) }

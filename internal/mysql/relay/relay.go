@@ -49,8 +49,11 @@ type Config struct {
 	Moved  func()
 	Closed func(Cause)
 	Waited func(time.Duration)
-	// Admit, unless it is nil, may refuse a login that the server has accepted. It gets the context of Serve.
-	Admit func(ctx context.Context, user string) error
+	// Admit, unless it is nil, may refuse a login that the server has accepted. It gets the context of Serve. The
+	// statement, if any, runs before those of the client, and the server may refuse it.
+	Admit func(ctx context.Context, user string) (statement string, _ error)
+	// Rewrite, unless it is nil, may return a statement to run in place of a short one.
+	Rewrite func(ctx context.Context, on Instance, statement []byte) string
 	// Dump, unless it is nil, takes over a session that asks for the binlog. The client gets a protocol.ServerError.
 	Dump func(context.Context, Dump) error
 }

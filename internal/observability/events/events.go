@@ -29,6 +29,7 @@ const (
 	ReasonBootstrapping       mysqlv1.Reason = "Bootstrapping"
 	ReasonBootstrapped        mysqlv1.Reason = "Bootstrapped"
 	ReasonAdopted             mysqlv1.Reason = "Adopted"
+	ReasonDiscarded           mysqlv1.Reason = "TransactionsDiscarded"
 	ReasonOpened              mysqlv1.Reason = "Opened"
 	ReasonJoinedInSync        mysqlv1.Reason = "JoinedInSync"
 	ReasonLeftInSync          mysqlv1.Reason = "LeftInSync"
@@ -92,6 +93,12 @@ func Adopted(instance string) Event {
 // Opened is recorded when the primary is first allowed to accept writes in an epoch.
 func Opened(primary string, epoch int64) Event {
 	return normal(ReasonOpened, "Open", "%s accepts writes (epoch %d)", primary, epoch)
+}
+
+// TransactionsDiscarded is recorded when an instance has transactions that the primary lacks, and the operator decides
+// to remove them. No client was told that they were committed.
+func TransactionsDiscarded(count int64, gtids string) Event {
+	return warning(ReasonDiscarded, "Discard", "Discarding transactions that are not part of the cluster's history (%d): %s", count, gtids)
 }
 
 // InSyncChanged is recorded when an instance joins or leaves the in-sync set.

@@ -56,7 +56,8 @@ type Cluster struct {
 // Alerts returns the alerts of one cluster.
 func (c Cluster) Alerts() []Alert {
 	return slices.Concat(c.availabilityAlerts(), c.capacityAlerts(), c.catchUpAlerts(), c.operationAlerts(), c.autopilotAlerts(),
-		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts(), c.verificationAlerts(), c.routerAlerts())
+		c.storeAlerts(), c.ownBackupAlerts(), c.importAlerts(), c.siteAlerts(), c.verificationAlerts(), c.routerAlerts(),
+		c.consumerAlerts())
 }
 
 // Names returns the names of alerts.

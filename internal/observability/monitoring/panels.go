@@ -138,6 +138,7 @@ func (c Cluster) serverPanels() []panel {
 			c.perPod("mysql_instance_disk_free_bytes{SCOPE} / mysql_instance_disk_size_bytes{SCOPE}", byPod),
 		}},
 		{typeGraph, "Size of the binlogs", unitBytes, "", []query{c.perPod("mysql_instance_binlog_bytes{SCOPE}", byPod)}},
+		{typeGraph, "Lag of binlog consumers", unitSeconds, "", []query{c.perPod("mysql_instance_binlog_consumer_lag_seconds{SCOPE}", "{{user}}")}},
 		{typeGraph, "Disk write latency", unitSeconds, "Time to write and sync a small file. A commit needs two syncs.", []query{
 			c.perPod("mysql_instance_disk_write_seconds{SCOPE}", byPod),
 		}},

@@ -28,7 +28,7 @@ const wayBackSteps = `-- These statements make the old server replicate from the
 --      SET GLOBAL gtid_mode = ON
 -- 4. Check that its server_id is not 0 and differs from that of every instance of the cluster.
 -- 5. If it has the semi-sync replica plugin, turn rpl_semi_sync_replica_enabled (or rpl_semi_sync_slave_enabled) off.
---    Otherwise the cluster revokes REPLICATION SLAVE from the account.
+--    Otherwise the cluster refuses it.
 --
 -- Before MySQL 8.0.23, write CHANGE MASTER TO, MASTER_ instead of SOURCE_, and START SLAVE.`
 
@@ -63,6 +63,6 @@ func printWayBack(s cli.Session, c *mysqlv1.MySQLCluster) error {
 	if local.Count() > 0 {
 		purged = "-- The old server already has the changes of these transactions.\nSET GLOBAL gtid_purged = '+" + local.String() + "';"
 	}
-	s.Print(cli.Paragraphs(fmt.Sprintf(wayBackSteps, c.Namespace, c.Name, naming.ServiceRW(c.Name)), purged, wayBackStatements))
+	s.Print(cli.Paragraphs(fmt.Sprintf(wayBackSteps, c.Namespace, c.Name, naming.ServiceBinlog(c.Name)), purged, wayBackStatements))
 	return nil
 }

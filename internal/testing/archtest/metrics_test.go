@@ -19,6 +19,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
+	"github.com/keelson-dev/mysql-operator/internal/instance/consumers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
@@ -58,7 +59,7 @@ func TestMetricsPage(t *testing.T) {
 	}
 	instance.MustRegister(server.Collector(nil, nil))
 	instance.MustRegister(component.Set{
-		binloghold.New(layout.Paths{}), flowcontrol.New(layout.Paths{}), pressure.New(layout.Paths{}, nil), scheduler.New(layout.Paths{}, ""),
+		binloghold.New(layout.Paths{}), consumers.New(consumers.Config{}), flowcontrol.New(layout.Paths{}), pressure.New(layout.Paths{}, nil), scheduler.New(layout.Paths{}, ""),
 		spill.New(layout.Paths{}, nil),
 	}.Collectors()...)
 	database := &declared{t: t}
