@@ -20,6 +20,7 @@ nav:
   - installation.md
 - Use:
   - connecting.md
+  - change-data-capture.md
   - users.md
   - sharing.md
   - initial-sql.md

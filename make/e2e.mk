@@ -315,6 +315,10 @@ bench-verify: ## Measure the comparison of replicas against pt-table-checksum, w
 	$(default_mysql_bin); go test -tags bench -count=1 -timeout 0 -v -run '^TestVerificationBenchmark$$' ./internal/instance/instancetest \
 		-wait 20m -verify.mib '$(VERIFY_MIB)' -versus.seconds '$(VERSUS_SECONDS)' -versus.rounds '$(VERSUS_ROUNDS)'
 
+.PHONY: bench-consumers
+bench-consumers: ## Measure the delay, throughput and memory of the port for binlog consumers, without Kubernetes.
+	$(default_mysql_bin); go test -tags bench -count=1 -timeout 20m -v -run '^TestConsumersBenchmark' ./internal/instance/instancetest
+
 .PHONY: bench-relay
 bench-relay: ## Measure the relay's throughput against MySQL Router, its memory and moves, without Kubernetes (needs sysbench).
 	@command -v sysbench >/dev/null || { echo 'bench-relay needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }

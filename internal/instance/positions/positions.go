@@ -92,7 +92,7 @@ func (p Position) After(r Reading) Position {
 	return p
 }
 
-// Dump is the position of one dump. The zero value of its other fields is ready to use.
+// Dump is the position of one dump.
 type Dump struct {
 	Position
 
@@ -113,9 +113,10 @@ func Begin(held gtid.Set, known Position, now time.Time) Dump {
 // Advance takes what has been sent, and the commit time of the last of it. Kept stays while a consumer that is behind
 // takes nothing, because what it was sent last may still be in a socket.
 func (d Dump) Advance(sent gtid.Set, committed time.Time, r Reading, now time.Time) Dump {
-	if d.Sent, d.Seen = sent, now; !committed.IsZero() && committed.Before(now) && (committed.After(d.Current) || !sent.Contains(r.Executed)) {
+	if !sent.Equal(d.Sent) && committed.Before(now) {
 		d.Current = committed
 	}
+	d.Sent, d.Seen = sent, now
 	d.Position = d.After(r)
 	if now.Sub(d.marked) >= trail && (!sent.Equal(d.next) || sent.Contains(r.Executed)) {
 		d.Kept, d.next, d.marked = d.next, sent, now
