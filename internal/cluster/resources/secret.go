@@ -46,7 +46,7 @@ func ConnectionHost(cluster *mysqlv1.MySQLCluster, account mysqlv1.MySQLUserSpec
 	switch hasRouter := cluster.Spec.Router != nil; {
 	case stored == direct, stored == binlog, stored == router && hasRouter:
 		return stored
-	case readsBinlog(account):
+	case ReadsBinlog(account):
 		if LacksBinlogPort(cluster) {
 			return direct
 		}
@@ -62,7 +62,8 @@ func LacksBinlogPort(cluster *mysqlv1.MySQLCluster) bool {
 	return slices.ContainsFunc(cluster.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return strings.HasPrefix(i.ManagerVersion, "0.5.") })
 }
 
-func readsBinlog(account mysqlv1.MySQLUserSpec) bool {
+// ReadsBinlog reports whether an account asks for REPLICATION SLAVE.
+func ReadsBinlog(account mysqlv1.MySQLUserSpec) bool {
 	return slices.ContainsFunc(account.Grants, func(g mysqlv1.Grant) bool {
 		return slices.ContainsFunc(g.Privileges, func(p mysqlv1.Privilege) bool {
 			return grants.Normalize(string(p)) == grants.ReplicationSlave

@@ -33,10 +33,19 @@ func directDumps(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, connect
 
 // reportBinlog sets or removes the condition BinlogSafe.
 func reportBinlog(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, connection *corev1.Secret, reply *wire.UserReply, now time.Time) {
-	if !reply.GetReadsBinlog() {
+	// A manager of release 0.5.0 grants the privilege directly, and does not report it.
+	isUnreported := !reply.GetReadsBinlog() && resources.LacksBinlogPort(cluster) && resources.ReadsBinlog(user.Spec) && !reply.GetReplicationRevoked()
+	if !reply.GetReadsBinlog() && !isUnreported {
 		meta.RemoveStatusCondition(&user.Status.Conditions, string(mysqlv1.ConditionBinlogSafe))
 		return
 	}
+	if isUnreported {
+		reply = &wire.UserReply{DirectDumps: true}
+	}
+	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, binlogCondition(user, cluster, connection, reply), user.Generation, now)
+}
+
+func binlogCondition(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, connection *corev1.Secret, reply *wire.UserReply) kube.Condition {
 	const risk = "send transactions that a failover can still discard"
 	host, removeHost := binlogHost(cluster), "remove the key host from Secret "+connection.Name
 	c := kube.Condition{
@@ -60,5 +69,5 @@ func reportBinlog(user *mysqlv1.MySQLUser, cluster *mysqlv1.MySQLCluster, connec
 			c.Message += ". spec.host must also admit the addresses of the instances' pods"
 		}
 	}
-	user.Status.Conditions = kube.SetCondition(user.Status.Conditions, c, user.Generation, now)
+	return c
 }

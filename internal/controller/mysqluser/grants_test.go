@@ -98,8 +98,9 @@ func (w *world) testAcknowledgingConsumer(t *testing.T, g *gomega.WithT) {
 	must(t, w.patch(t, &corev1.Secret{Namespace: w.namespace, Name: "consumer"}, `{"data":{"host":null}}`))
 	eventually(t, replicates).Should(gomega.Equal("Y"))
 
-	w.mysqld.Query(t, "SET GLOBAL activate_all_roles_on_login = ON")
+	w.mysqld.Query(t, "SET GLOBAL activate_all_roles_on_login = ON; SET DEFAULT ROLE ALL TO consumer")
 	w.check(t, "consumer")
+	g.Expect(w.mysqld.Query(t, "SELECT COUNT(*) FROM mysql.default_roles WHERE USER = 'consumer'")).To(gomega.Equal("0"))
 	isSafe(mysqlv1.ReasonAnyService, "activate_all_roles_on_login")
 	w.mysqld.Query(t, "SET GLOBAL activate_all_roles_on_login = OFF")
 

@@ -15,6 +15,8 @@ const (
 	// consumerPercent is how much they may take if only a consumer needs them, and consumerReserve how much of the volume
 	// must stay free beyond sharePercent. An absent consumer thus causes no expansion and no warning about the volume.
 	consumerPercent, consumerReserve = 50, 25
+	// marginPercent is how early a consumer is reported.
+	marginPercent = 10
 	// reservePercent is the free space that is kept at the expense of needed files. It is reached after a volume is
 	// expanded (at 80% usage) and after the operator warns (85%).
 	reservePercent = 10
@@ -101,9 +103,13 @@ func decide(f facts) (purge []victim) {
 	return purge
 }
 
-// overdue returns the consumers that lack the oldest file, if that is due to be purged.
+// overdue returns the consumers that lack the oldest file, if that is due to be purged, or will be after marginPercent of
+// the volume have been written. The hold itself may have no room to give them time.
 func overdue(f facts) []string {
-	if closed := f.closed(); f.purgeConfigured && len(closed) > 0 && (f.expired(closed[0]) || f.exceedsShare(closed[0], sizeOf(f.files)) || f.mustPurge(closed[0])) {
+	margin := f.sizeBytes / 100 * marginPercent
+	total := sizeOf(f.files) + margin
+	f.freeBytes -= margin
+	if closed := f.closed(); f.purgeConfigured && len(closed) > 0 && (f.expired(closed[0]) || f.exceedsShare(closed[0], total) || f.mustPurge(closed[0])) {
 		return f.consumersLacking(closed[0])
 	}
 	return nil

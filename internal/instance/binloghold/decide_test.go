@@ -85,3 +85,16 @@ func TestDecidePurgesNeededFilesOnlyFromNearlyFullVolume(t *testing.T) {
 		}
 	}
 }
+
+func TestConsumerIsOverdueBeforeItsFileIsPurged(t *testing.T) {
+	for size, want := range map[int64]int{50: 0, 80: 1} {
+		f := facts{
+			purgeConfigured: true, limitShare: true, sizeBytes: 1000, freeBytes: 240, consumers: positions.Book{"cdc": {}},
+			files:        []file{{"1", size, time.Hour}, {"2", size, 0}},
+			transactions: func(file) (gtid.Set, bool) { return gtid.MustParse(source + ":1"), true },
+		}
+		if len(overdue(f)) != want || len(decide(f)) > 0 {
+			t.Errorf("files of %d: %q are overdue, and %v are purged", size, overdue(f), decide(f))
+		}
+	}
+}

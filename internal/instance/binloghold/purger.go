@@ -66,7 +66,7 @@ func newPurger(paths layout.Paths, s *service) *purger {
 		}),
 		overdue: prometheus.NewGaugeVec(prometheus.GaugeOpts{
 			Name: "mysql_instance_binlog_consumer_overdue",
-			Help: "Whether a binlog consumer lacks a file that is due to be purged, or has just been purged. Absent otherwise.",
+			Help: "Whether a binlog consumer lacks a file that is due to be purged, or soon will be. Absent otherwise.",
 		}, []string{"user"}),
 	}
 }

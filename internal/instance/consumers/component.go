@@ -52,6 +52,8 @@ type service struct {
 	broker      supply.Broker
 	resuming    chan struct{}
 	lag, direct *gauge
+	// fail ends the current call of Run, which the manager then repeats.
+	fail context.CancelCauseFunc
 }
 
 // New returns the component.
@@ -84,11 +86,12 @@ func (s *service) Run(ctx context.Context, env component.Env) error {
 	})
 	var running sync.WaitGroup
 	defer running.Wait()
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, s.fail = context.WithCancelCause(ctx)
+	defer s.fail(nil)
 	context.AfterFunc(ctx, func() { _ = listener.Close() }) // that ends Accept
 	running.Go(func() { s.follow(ctx, env, r) })
 	running.Go(func() {
+		defer s.recoverPanic()
 		for backoff.Sleep(ctx, recordInterval) {
 			if latest, _ := env.Latest(); latest.GetServer() == nil {
 				s.direct.show(nil)
@@ -100,7 +103,7 @@ func (s *service) Run(ctx context.Context, env component.Env) error {
 	for {
 		socket, err := listener.Accept()
 		if err != nil {
-			return fmt.Errorf("accept a binlog consumer: %w", cmp.Or(ctx.Err(), err))
+			return fmt.Errorf("accept a binlog consumer: %w", cmp.Or(context.Cause(ctx), err))
 		}
 		running.Go(func() {
 			defer func() {
@@ -110,6 +113,13 @@ func (s *service) Run(ctx context.Context, env component.Env) error {
 			}()
 			_ = r.Serve(context.WithValue(ctx, endsKey{}, endsOf(socket)), socket) // the client has had the error
 		})
+	}
+}
+
+// recoverPanic must be deferred in each goroutine, because a panic would stop mysqld too.
+func (s *service) recoverPanic() {
+	if r := recover(); r != nil { //nolint:revive // it is deferred
+		s.fail(fmt.Errorf("panic: %v", r))
 	}
 }
 

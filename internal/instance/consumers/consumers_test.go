@@ -35,10 +35,11 @@ func TestClientMustMatchTheAccountsThatThePodMatches(t *testing.T) {
 	}
 }
 
-func TestOnlyTransactionsOfTheHistoryCountAsDiscarded(t *testing.T) {
+func TestOnlyAReplicaMayHoldOtherTransactions(t *testing.T) {
 	const former, other = "00000000-0000-0000-0000-000000000001", "00000000-0000-0000-0000-000000000002"
-	got := discarded(gtid.MustParse(former+":1-7:tag:1,"+other+":1-3"), gtid.MustParse(former+":1-5"))
-	if want := gtid.MustParse(former + ":6-7:tag:1"); !got.Equal(want) {
-		t.Errorf("got %s, want %s", got, want)
+	for replica, want := range map[string]string{"": former + ":6-7:tag:1," + other + ":1-3", "a": former + ":6-7:tag:1", former: ""} {
+		if got := discarded(gtid.MustParse(former+":1-7:tag:1,"+other+":1-3"), gtid.MustParse(former+":1-5"), replica); !got.Equal(gtid.MustParse(want)) {
+			t.Errorf("replica %q: got %s, want %s", replica, got, want)
+		}
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"path/filepath"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
@@ -55,14 +56,23 @@ func (d *dump) authorize() error {
 	return d.Run("SET @" + relayedVariable + " = 1")
 }
 
-// prepare is for a dump by GTID.
+// prepare is for a dump by GTID. One that names a file begins there, whatever it lacks.
 func (d *dump) prepare(ctx context.Context, held gtid.Set) error {
-	if err := d.primary.refuseDiscarded(ctx, d.Dump, held); err != nil {
+	if err := d.primary.refuseDiscarded(ctx, d.Dump, held); err != nil || protocol.DumpNamesFile(d.Command) {
 		return err
 	} else if err := d.resume(ctx); err != nil {
 		return err
 	}
 	d.track()
+	sent, _ := d.progress.read()
+	paths, isEarlier, err := binlog.FilesAfter(d.primary.Paths.BinlogIndex(), sent)
+	if err != nil {
+		return retry("Failed to find the first binlog; connect again: %.300s", err)
+	} else if isEarlier {
+		d.Command = protocol.RedirectDump(d.Command, filepath.Base(paths[0]), binlog.NewGTIDs(sent).Encode())
+	} else if !sent.Equal(held) {
+		d.Command = protocol.RedirectDump(d.Command, "", binlog.NewGTIDs(sent).Encode())
+	}
 	return nil
 }
 

@@ -15,13 +15,18 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
 
+// selectAccounts begins a query of the grant tables. One that waited for their lock would keep a connection that is
+// reserved for the replicas.
+const selectAccounts = "SELECT /*+ SET_VAR(lock_wait_timeout = 1) */ "
+
 // errorAccessDenied is MySQL's error for a login that matches no account.
 const errorAccessDenied = 1045
 
 // admit follows a login that mysqld has accepted. mysqld has chosen the account by the pod's address, so the client's
 // must lead to the same one. It returns the statement that lets a MySQLUser read the binlog.
 func (c Config) admit(ctx context.Context, user string) (statement string, _ error) {
-	rows, err := c.query(ctx, "SELECT Host, User = '', "+mysql.HasBinlogRole+" FROM mysql.user WHERE CAST(User AS BINARY) IN (UNHEX(?), '')", fmt.Sprintf("%x", user))
+	rows, err := c.query(ctx, selectAccounts+"Host, User = '', "+mysql.HasBinlogRole+
+		" FROM mysql.user WHERE CAST(User AS BINARY) IN (UNHEX(?), '')", fmt.Sprintf("%x", user))
 	if err != nil {
 		return "", fmt.Errorf("read the hosts of an account: %w", err)
 	}

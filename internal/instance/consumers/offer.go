@@ -60,12 +60,14 @@ func (c Config) span(ctx context.Context) (s supply.Span, _ error) {
 	if err != nil {
 		return s, fmt.Errorf("read the GTID sets: %w", err)
 	}
-	err = errors.Join(s.Lacked.UnmarshalText([]byte(rows[0][0])), s.End.UnmarshalText([]byte(rows[0][1])))
+	before, err := binlog.BeforeFirst(c.Paths.BinlogIndex())
+	err = errors.Join(err, s.Lacked.UnmarshalText([]byte(rows[0][0])), s.End.UnmarshalText([]byte(rows[0][1])))
+	s.Lacked = s.Lacked.Union(before.Intersect(s.End))
 	return s, err
 }
 
 func (c Config) readFiles(_ context.Context, after gtid.Set, consume func(io.Reader) error) error {
-	paths, err := binlog.FilesAfter(c.Paths.BinlogIndex(), after)
+	paths, _, err := binlog.FilesAfter(c.Paths.BinlogIndex(), after)
 	for i := 0; err == nil && i < len(paths); i++ {
 		var file *os.File
 		if file, err = os.Open(paths[i]); err == nil {

@@ -51,7 +51,7 @@ func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump, held gtid.S
 			return err
 		} else if executed := p.executed.Load(); executed == nil {
 			return errNotPrimary
-		} else if extra := discarded(held.Without(own), executed.Set()); extra.IsEmpty() {
+		} else if extra := discarded(held, executed.Set(), own); extra.IsEmpty() {
 			return nil
 		} else if !backoff.Sleep(ctx, lastInterval) {
 			return refusal("This client has transactions that the cluster does not have, probably because a failover discarded them; "+
@@ -60,8 +60,12 @@ func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump, held gtid.S
 	}
 }
 
-// discarded ignores servers that are not part of the history, such as the other sources of a replica.
-func discarded(held, executed gtid.Set) gtid.Set {
+// discarded takes the UUID of a client that is a replica. That may have its own transactions, and those of other sources.
+func discarded(held, executed gtid.Set, replica string) gtid.Set {
+	if replica == "" {
+		return held.Subtract(executed)
+	}
+	held = held.Without(replica)
 	known := map[string]bool{}
 	for interval := range executed.Intervals() {
 		known[interval.UUID] = true

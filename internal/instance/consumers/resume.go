@@ -61,8 +61,6 @@ func (d *dump) resume(ctx context.Context) error {
 	if err := r.run(ctx, wantsHeartbeats == "1"); err != nil {
 		return r.explain(err)
 	}
-	sent, _ := d.progress.read()
-	d.Command = protocol.WithDumpedGTIDs(d.Command, binlog.NewGTIDs(sent).Encode())
 	// The client now expects a checksum on mysqld's first event too.
 	return errors.Join(r.events.Close(), d.Run("SET @source_binlog_checksum = 'CRC32', @master_binlog_checksum = 'CRC32'"))
 }
@@ -97,7 +95,7 @@ func (d *dump) chooseSupplier(ctx context.Context, missing gtid.Set) (string, er
 	case err != nil:
 		return "", retry("The primary has no binlogs of %.150s, and cannot ask all that may have them; connect again: %.250s", missing, err)
 	case lost.IsEmpty():
-		lost = missing
+		return "", retry("No instance has the earliest of the transactions that the primary lacks; connect again: %.300s", missing)
 	}
 	return "", refusal("The cluster has purged binary logs that this client needs, and no instance or archive has them; take a new snapshot: %.300s", lost)
 }
@@ -113,6 +111,7 @@ func (r resumption) run(ctx context.Context, wantsHeartbeats bool) error {
 		beat = func() error { r.out.Flush(); return nil }
 	}
 	beating.Go(func() {
+		defer r.primary.recoverPanic()
 		for backoff.Sleep(ctx, heartbeatInterval) {
 			if err := errors.Join(r.Run("DO 0"), beat()); err != nil {
 				cancel(err)

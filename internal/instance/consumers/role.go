@@ -4,6 +4,7 @@ package consumers
 
 import (
 	"context"
+	"maps"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
@@ -14,12 +15,13 @@ import (
 
 // follow does the work of the instance's role.
 func (s *service) follow(ctx context.Context, env component.Env, r *relay.Relay) {
+	defer s.recoverPanic()
 	for ctx.Err() == nil {
 		switch latest, changed := env.Latest(); {
 		case isOpen(latest):
 			s.serve(ctx, env, r, latest)
 		case primaryOf(latest) != "":
-			while(ctx, env, func(now *wire.Snapshot) bool { return primaryOf(now) == primaryOf(latest) },
+			s.while(ctx, env, func(now *wire.Snapshot) bool { return primaryOf(now) == primaryOf(latest) },
 				func(ctx context.Context) { s.offer(ctx, env, latest.GetInstance(), primaryOf(latest)) })
 		default:
 			select {
@@ -36,11 +38,13 @@ func isOpen(s *wire.Snapshot) bool {
 
 // serve admits sessions while the instance is the open primary, and closes them when it loses the role.
 func (s *service) serve(ctx context.Context, env component.Env, r *relay.Relay, opened *wire.Snapshot) {
+	book := positions.Load(s.Paths)
 	p := &primary{
 		service: s, latest: env.Latest, startID: opened.GetServer().GetStartId(), epoch: opened.GetMarker().GetEpoch(), opened: time.Now(),
-		tracker: tracker{book: positions.Load(s.Paths), dumps: map[*progress]bool{}, began: make(chan struct{}, 1)},
+		tracker: tracker{book: positions.Book{}, wasLoaded: book != nil, dumps: map[*progress]bool{}, began: make(chan struct{}, 1)},
 	}
-	while(ctx, env, func(now *wire.Snapshot) bool {
+	maps.Copy(p.tracker.book, book)
+	s.while(ctx, env, func(now *wire.Snapshot) bool {
 		switch {
 		case p.hasEnded(now):
 			r.SetTargets()
@@ -56,11 +60,12 @@ func (s *service) serve(ctx context.Context, env component.Env, r *relay.Relay, 
 }
 
 // while runs work until a snapshot fails a condition, and waits for it.
-func while(ctx context.Context, env component.Env, holds func(*wire.Snapshot) bool, work func(context.Context)) {
+func (s *service) while(ctx context.Context, env component.Env, holds func(*wire.Snapshot) bool, work func(context.Context)) {
 	ctx, cancel := context.WithCancel(ctx)
 	done := make(chan struct{})
 	go func() {
 		defer close(done)
+		defer s.recoverPanic()
 		work(ctx)
 	}()
 	for latest, changed := env.Latest(); ctx.Err() == nil && holds(latest); latest, changed = env.Latest() {

@@ -23,6 +23,9 @@ const (
 	settleTime = 5 * time.Second
 	// purgedStatement is how Debezium decides whether it can resume, before it asks for a dump.
 	purgedStatement = "SELECT @@global.gtid_purged"
+	// askAgain replaces it while the answer is in doubt. Debezium would stop, or skip what it takes for purged.
+	askAgain = "SIGNAL SQLSTATE 'HY000' SET MYSQL_ERRNO = 1105, " +
+		"MESSAGE_TEXT = 'An instance or the archiver that may have the position of this client does not answer; try again'"
 )
 
 // survey asks the archive only if the instances do not have all that is wanted. The error names the suppliers that may
@@ -56,15 +59,21 @@ func (p *primary) surveyOnce(ctx context.Context, wanted gtid.Set) (supply.Spans
 }
 
 // rewrite makes purgedStatement return only what this port cannot send.
-func rewrite(ctx context.Context, instance relay.Instance, statement []byte) string {
+func rewrite(ctx context.Context, instance relay.Instance, user string, statement []byte) string {
 	p, _ := instance.(*primary)
 	if len(statement) != len(purgedStatement) || !strings.EqualFold(string(statement), purgedStatement) {
 		return ""
 	}
 	own, err := p.span(ctx)
-	if err != nil || own.Lacked.IsEmpty() {
+	if err != nil {
+		return askAgain
+	} else if own.Lacked.IsEmpty() {
 		return ""
 	}
-	spans, _ := p.survey(ctx, own.Lacked) // what no supplier has confirmed counts as purged
-	return fmt.Sprintf("SELECT '%s' AS `%s`", spans.Unavailable(own.Lacked), statement[len("SELECT "):])
+	spans, err := p.survey(ctx, own.Lacked)
+	lost := spans.Unavailable(own.Lacked)
+	if position, isKnown := p.tracker.copyOfBook()[user]; err != nil && isKnown && !position.Kept.Contains(lost) {
+		return askAgain
+	}
+	return fmt.Sprintf("SELECT '%s' AS `%s`", lost, statement[len("SELECT "):])
 }

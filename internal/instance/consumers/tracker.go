@@ -22,8 +22,9 @@ type tracker struct {
 	book  positions.Book
 	dumps map[*progress]bool
 	// reading is the latest one. Positions are compared with it only at the next, so a consumer has had time to get it.
-	reading positions.Reading
-	stored  []byte
+	reading   positions.Reading
+	stored    []byte
+	wasLoaded bool
 	// began wakes the goroutine that stores the book.
 	began chan struct{}
 }
@@ -123,7 +124,10 @@ func (p *primary) record(ctx context.Context) (lags map[string]time.Duration, er
 	if lags = t.lags(); len(lags) > 0 {
 		err = p.takeReading(ctx)
 	}
-	if encoded := t.copyOfBook().Encode(); !bytes.Equal(encoded, t.stored) {
+	// Without its file, a primary leaves the replicas their copies until it has news.
+	if book := t.copyOfBook(); len(book) == 0 && t.stored == nil && !t.wasLoaded {
+		return lags, err
+	} else if encoded := book.Encode(); !bytes.Equal(encoded, t.stored) {
 		p.broker.Publish(encoded)
 		if err := positions.Store(p.Paths, encoded); err != nil {
 			return lags, fmt.Errorf("store the positions: %w", err)
@@ -136,7 +140,7 @@ func (p *primary) record(ctx context.Context) (lags map[string]time.Duration, er
 // takeReading counts every account with a role as a reader, because another role may have the privilege.
 func (p *primary) takeReading(ctx context.Context) error {
 	reading := positions.Reading{At: time.Now()}
-	rows, err := p.query(ctx, `SELECT @@GLOBAL.gtid_executed, CAST(@@GLOBAL.binlog_expire_logs_seconds AS CHAR) UNION ALL
+	rows, err := p.query(ctx, selectAccounts+`@@GLOBAL.gtid_executed, CAST(@@GLOBAL.binlog_expire_logs_seconds AS CHAR) UNION ALL
 		SELECT User, '' FROM mysql.user WHERE Repl_slave_priv = 'Y' UNION ALL SELECT TO_USER, '' FROM mysql.role_edges`)
 	if err != nil {
 		return fmt.Errorf("read the accounts that may read the binlog: %w", err)

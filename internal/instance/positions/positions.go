@@ -6,6 +6,7 @@ package positions
 
 import (
 	"encoding/json"
+	"errors"
 	"maps"
 	"os"
 	"time"
@@ -37,19 +38,28 @@ type Position struct {
 // Book has the positions by user name.
 type Book map[string]Position
 
-// Load returns an empty Book for a missing or damaged file. Each consumer enters it again when it connects.
+// Load returns nil for a missing or damaged file. Each consumer enters the Book again when it connects.
 func Load(paths layout.Paths) Book {
 	var stored Book
 	text, _ := os.ReadFile(paths.ConsumerPositions())
-	if json.Unmarshal(text, &stored) != nil || stored == nil {
-		return Book{}
+	if json.Unmarshal(text, &stored) != nil {
+		return nil
 	}
 	return stored
 }
 
-// Store takes an encoded Book.
+// Store takes an encoded Book. A power loss leaves this one or an earlier one.
 func Store(paths layout.Paths, encoded []byte) error {
-	return layout.ReplaceFile(paths.ConsumerPositions(), encoded, fileMode)
+	path := paths.ConsumerPositions()
+	file, err := os.OpenFile(path+".new", os.O_WRONLY|os.O_CREATE|os.O_TRUNC|os.O_SYNC, fileMode) //nolint:gosec // our own file
+	if err != nil {
+		return err
+	}
+	_, err = file.Write(encoded)
+	if err := errors.Join(err, file.Close()); err != nil {
+		return err
+	}
+	return os.Rename(file.Name(), path)
 }
 
 // Encode returns the content of the file.

@@ -76,7 +76,7 @@ func (s Supplier) send(ctx context.Context, out wire.Supply_DeliverClient, deman
 		return err
 	} else if err := out.Send(&wire.Delivery{Demand: demand.GetId(), Lacked: span.Lacked.String(), End: span.End.String()}); err != nil || wanted.IsEmpty() {
 		return err
-	} else if !span.begins(wanted) {
+	} else if !span.begins(s.Name, wanted) {
 		return errMoved
 	}
 	return s.Read(ctx, span.End.Subtract(wanted), func(file io.Reader) error { return sendFile(out, file) })

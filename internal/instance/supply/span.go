@@ -27,17 +27,18 @@ func (s Spans) Unavailable(set gtid.Set) gtid.Set {
 	return set
 }
 
-// Next returns a supplier that has the earliest of the wanted transactions, if there is one. It prefers instances.
+// Next returns a supplier that may have the earliest of the wanted transactions, if there is one. It prefers instances.
 func (s Spans) Next(wanted gtid.Set) (string, bool) {
 	rank := map[string]int{Archive: 1}
 	for _, name := range slices.SortedFunc(maps.Keys(s), func(a, b string) int { return cmp.Or(rank[a]-rank[b], cmp.Compare(a, b)) }) {
-		if s[name].begins(wanted) {
+		if s[name].begins(name, wanted) {
 			return name, true
 		}
 	}
 	return "", false
 }
 
-func (s Span) begins(wanted gtid.Set) bool {
-	return wanted.Intersect(s.Lacked).IsEmpty() && !wanted.Intersect(s.End).IsEmpty()
+// begins leaves the order to the archive, which may lack transactions in the middle, and reads only what continues a set.
+func (s Span) begins(name string, wanted gtid.Set) bool {
+	return (name == Archive || wanted.Intersect(s.Lacked).IsEmpty()) && !wanted.Intersect(s.End.Subtract(s.Lacked)).IsEmpty()
 }

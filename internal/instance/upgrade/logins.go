@@ -20,7 +20,7 @@ const accountsQuery = `WITH
 	granted AS (SELECT User, Host, MAX(LOCATE('%', Db) > 0 OR LOCATE('\\', Db) > 0) AS pattern FROM mysql.db GROUP BY User, Host),
 	proxies AS (SELECT DISTINCT User, Host FROM mysql.proxies_priv WHERE Proxied_user <> ''),
 	roles AS (SELECT DISTINCT FROM_USER AS User, FROM_HOST AS Host FROM mysql.role_edges),
-	members AS (SELECT DISTINCT TO_USER AS User, TO_HOST AS Host FROM mysql.role_edges),
+	members AS (SELECT DISTINCT TO_USER AS User, TO_HOST AS Host FROM mysql.role_edges WHERE FROM_HOST <> '` + mysql.BinlogRoleHost + `'),
 	defaults AS (SELECT DISTINCT USER AS User, HOST AS Host FROM mysql.default_roles)
 	SELECT u.User, u.Host, u.plugin, u.account_locked = 'Y',
 		IF(u.password_lifetime IS NULL AND u.password_expired = 'N' AND u.plugin LIKE '%password',

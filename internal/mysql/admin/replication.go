@@ -38,19 +38,35 @@ func (s *Session) confineReplication(ctx context.Context, want User, have, decla
 		result.DirectDumps = true
 		return declared, nil
 	}
-	var exists bool
-	err := s.conn.QueryRowContext(ctx, `SELECT @@GLOBAL.activate_all_roles_on_login, COUNT(*) FROM mysql.user
-		WHERE User = ? AND Host = ? AND Repl_slave_priv = 'Y'`, mysql.BinlogRoleUser, mysql.BinlogRoleHost).Scan(&result.AllRolesActive, &exists)
-	if err != nil {
-		return nil, fmt.Errorf("read the role of binlog consumers: %w", err)
+	others := slices.DeleteFunc(declared, func(p grants.Privilege) bool { return p == replicationSlave() })
+	return append(others, binlogRole()), s.prepareBinlogRole(ctx, want.Account, result)
+}
+
+func (s *Session) prepareBinlogRole(ctx context.Context, a Account, result *UserResult) error {
+	var exists, isDefault bool
+	if err := s.conn.QueryRowContext(ctx, `SELECT @@GLOBAL.activate_all_roles_on_login,
+		EXISTS (SELECT 1 FROM mysql.user WHERE User = ? AND Host = ? AND Repl_slave_priv = 'Y'),
+		EXISTS (SELECT 1 FROM mysql.default_roles WHERE USER = ? AND HOST = ?)`,
+		mysql.BinlogRoleUser, mysql.BinlogRoleHost, a.Name, a.Host).Scan(&result.AllRolesActive, &exists, &isDefault); err != nil {
+		return fmt.Errorf("read the role of binlog consumers: %w", err)
 	}
-	const change = "create the role of binlog consumers"
+	var statements []string
 	if !exists {
-		if err = s.write(ctx, change, "CREATE ROLE IF NOT EXISTS "+mysql.BinlogRole); err == nil {
-			err = s.write(ctx, change, "GRANT "+grants.ReplicationSlave+" ON *.* TO "+mysql.BinlogRole)
+		statements = []string{"CREATE ROLE IF NOT EXISTS " + mysql.BinlogRole, "GRANT " + grants.ReplicationSlave + " ON *.* TO " + mysql.BinlogRole}
+	}
+	if isDefault {
+		statements, result.Changes = append(statements, "SET DEFAULT ROLE NONE TO "+a.String()), append(result.Changes, "SET DEFAULT ROLE NONE")
+	}
+	return s.writeAll(ctx, statements...)
+}
+
+func (s *Session) writeAll(ctx context.Context, statements ...string) error {
+	for _, statement := range statements {
+		if err := s.write(ctx, statement, statement); err != nil {
+			return err
 		}
 	}
-	return append(slices.DeleteFunc(declared, func(p grants.Privilege) bool { return p == replicationSlave() }), binlogRole()), err
+	return nil
 }
 
 // withholdReplication removes REPLICATION SLAVE from the privileges of an account that has acknowledged commits, until
@@ -80,15 +96,8 @@ func (s *Session) withholdReplication(ctx context.Context, want User, declared [
 
 // repeatRevocation creates the role, because it does not know which of the two the account had.
 func (s *Session) repeatRevocation(ctx context.Context, a Account) error {
-	for _, statement := range []string{
-		"REVOKE " + grants.ReplicationSlave + " ON *.* FROM " + a.String(),
-		"CREATE ROLE IF NOT EXISTS " + mysql.BinlogRole, "REVOKE " + mysql.BinlogRole + " FROM " + a.String(),
-	} {
-		if err := s.write(ctx, statement, statement); err != nil {
-			return err
-		}
-	}
-	return nil
+	return s.writeAll(ctx, "REVOKE "+grants.ReplicationSlave+" ON *.* FROM "+a.String(),
+		"CREATE ROLE IF NOT EXISTS "+mysql.BinlogRole, "REVOKE "+mysql.BinlogRole+" FROM "+a.String())
 }
 
 // setAcknowledged removes the attribute if revision is nil.

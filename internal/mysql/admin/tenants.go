@@ -54,10 +54,11 @@ func (s *Session) LimitGrants(ctx context.Context, r Requester, list []grants.Gr
 	return within, withheld, nil
 }
 
-// ofTenant returns the rest of a query for the rows of a grant table that belong to a namespace's accounts.
+// ofTenant returns the rest of a query for the rows of a grant table that belong to a namespace's accounts. One of
+// them may have the name of the role of binlog consumers.
 func ofTenant(table, namespace string) string {
 	return ` FROM ` + owners + ` o JOIN mysql.` + table + ` ON User = CONVERT(o.name USING utf8mb3) COLLATE utf8mb3_bin
-		WHERE o.kind = 'user' AND o.namespace = ` + mysql.Quote(namespace)
+		WHERE Host <> '` + mysql.BinlogRoleHost + `' AND o.kind = 'user' AND o.namespace = ` + mysql.Quote(namespace)
 }
 
 // LockTenant locks the accounts of a namespace, including those whose objects were deleted.

@@ -10,13 +10,16 @@ import (
 
 // DumpByGTID asks for the transactions that are not in an encoded GTID set.
 func (c *Conn) DumpByGTID(flags uint16, exclude []byte) error {
-	const firstEvent = 4
 	out := binary.LittleEndian.AppendUint16([]byte{CommandDumpGTID}, flags)
-	out = binary.LittleEndian.AppendUint32(out, dumpServerID())
-	out = binary.LittleEndian.AppendUint32(out, 0) // no file name
+	return c.command(appendDumpStart(binary.LittleEndian.AppendUint32(out, dumpServerID()), "", exclude))
+}
+
+//nolint:gosec // the sizes are far below 4 GiB
+func appendDumpStart(out []byte, file string, exclude []byte) []byte {
+	const firstEvent = 4
+	out = append(binary.LittleEndian.AppendUint32(out, uint32(len(file))), file...)
 	out = binary.LittleEndian.AppendUint64(out, firstEvent)
-	out = binary.LittleEndian.AppendUint32(out, uint32(len(exclude))) //nolint:gosec // far below 4 GiB
-	return c.command(append(out, exclude...))
+	return append(binary.LittleEndian.AppendUint32(out, uint32(len(exclude))), exclude...)
 }
 
 // DumpByPosition asks for all events from a position on.

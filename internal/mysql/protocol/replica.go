@@ -158,9 +158,12 @@ func newReplica(c *Conn, request []byte) (*Replica, error) {
 	return &Replica{GTIDs: set, conn: c, out: bufio.NewWriterSize(c.transport, socketBuffer), sequence: &c.sequence}, nil
 }
 
+// nameSizeAt is where COM_BINLOG_DUMP_GTID has the size of its file name, after the flags and the server_id.
+const nameSizeAt = 7
+
 // DumpedGTIDs returns the encoded set of COM_BINLOG_DUMP_GTID.
 func DumpedGTIDs(request []byte) ([]byte, error) {
-	const nameSizeAt, fixedSize = 7, 23
+	const fixedSize = 23
 	if len(request) < fixedSize || request[0] != CommandDumpGTID {
 		return nil, ErrMalformed
 	}
@@ -171,12 +174,14 @@ func DumpedGTIDs(request []byte) ([]byte, error) {
 	return request[setAt:], nil
 }
 
-// WithDumpedGTIDs replaces that set in a valid request.
-func WithDumpedGTIDs(request, set []byte) []byte {
-	const sizeSize = 4
-	old, _ := DumpedGTIDs(request)
-	head := bytes.Clone(request[:len(request)-len(old)-sizeSize])
-	return append(binary.LittleEndian.AppendUint32(head, uint32(len(set))), set...) //nolint:gosec // far below 4 GiB
+// RedirectDump returns a valid COM_BINLOG_DUMP_GTID with another set, and the file at which it begins, if any.
+func RedirectDump(request []byte, file string, set []byte) []byte {
+	return appendDumpStart(bytes.Clone(request[:nameSizeAt]), file, set)
+}
+
+// DumpNamesFile reports whether a valid COM_BINLOG_DUMP_GTID does. Some clients send a name of NUL bytes instead of none.
+func DumpNamesFile(request []byte) bool {
+	return binary.LittleEndian.Uint32(request[nameSizeAt:]) > 0 && request[nameSizeAt+4] != 0
 }
 
 // DumpWaits reports whether a valid COM_BINLOG_DUMP_GTID waits for new transactions. With the server_id 0, none does.

@@ -71,7 +71,7 @@ func (s *session) adaptQuery(ctx context.Context, x *exchange, prefix []byte, si
 	if !isPlain || len(prefix) < size {
 		return prefix
 	} else if rewrite := s.relay.config.Rewrite; rewrite != nil {
-		if other := rewrite(ctx, s.server.instance, text); other != "" {
+		if other := rewrite(ctx, s.server.instance, s.account.hello.User, text); other != "" {
 			return append([]byte{protocol.CommandQuery}, s.server.queryArgument(other)...)
 		}
 	}

@@ -53,7 +53,7 @@ type Config struct {
 	// statement, if any, runs before those of the client, and the server may refuse it.
 	Admit func(ctx context.Context, user string) (statement string, _ error)
 	// Rewrite, unless it is nil, may return a statement to run in place of a short one.
-	Rewrite func(ctx context.Context, on Instance, statement []byte) string
+	Rewrite func(ctx context.Context, on Instance, user string, statement []byte) string
 	// Dump, unless it is nil, takes over a session that asks for the binlog. The client gets a protocol.ServerError.
 	Dump func(context.Context, Dump) error
 }
