@@ -17,6 +17,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/positions"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/binlog"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
@@ -73,7 +74,11 @@ func TestConsumersResumeAfterAClone(t *testing.T) {
 	w.expectRefusedDump(w.consume(w.instances[cloned].setup.Ports.MySQL, before, "SET ROLE ALL"), "purged")
 
 	w.awaitConsumer(w.consume(w.binlogPort(), before))
-	w.expectMysqlbinlog(before)
+	w.expectMysqlbinlog(before, "", w.executed().Subtract(before))
+	files, _ := w.instances[cloned].binlogs()
+	inLast, err := binlog.Transactions(files[len(files)-1])
+	w.must(err)
+	w.expectMysqlbinlog(before, filepath.Base(files[len(files)-1]), inLast)
 	w.expectReplica(before)
 	w.awaitConsumer(w.startAsDebezium(before))
 	if lacked := w.askDebezium("SELECT @@global.gtid_purged"); !before.Contains(set(lacked)) {
@@ -88,6 +93,10 @@ func TestConsumersResumeAfterAClone(t *testing.T) {
 		refusal, _ := errors.AsType[protocol.ServerError](<-w.consume(w.binlogPort(), before).ended)
 		return refusal.Number == 1105 && strings.Contains(refusal.Message, stopped+": it is not connected")
 	})
+	_, err = w.logInConsumer(w.binlogPort()).Query("SELECT @@global.gtid_purged")
+	if refusal, _ := errors.AsType[protocol.ServerError](err); refusal.Number != 1105 {
+		t.Errorf("Debezium's statement gets %v, want error 1105", err)
+	}
 	w.instances[stopped].start()
 	w.learn(stopped)
 	w.catchUp(stopped)
@@ -127,13 +136,13 @@ func TestConsumersResumeFromTheArchive(t *testing.T) {
 }
 
 // expectMysqlbinlog uses a client that expects no checksum at first.
-func (w *world) expectMysqlbinlog(held gtid.Set) {
+func (w *world) expectMysqlbinlog(held gtid.Set, file string, wanted gtid.Set) {
 	w.t.Helper()
 	out, err := exec.CommandContext(w.t.Context(), filepath.Join(mysqld.Bin(w.t), "mysqlbinlog"), "--no-defaults", "--host=127.0.0.1",
 		"--port="+strconv.Itoa(w.binlogPort()), "--user=consumer", "--password="+consumerPassword, "--read-from-remote-source=BINLOG-DUMP-GTIDS",
-		"--to-last-log", "--verify-binlog-checksum", "--base64-output=DECODE-ROWS", "--exclude-gtids="+held.String(), "").CombinedOutput()
+		"--to-last-log", "--verify-binlog-checksum", "--base64-output=DECODE-ROWS", "--exclude-gtids="+held.String(), file).CombinedOutput()
 	count := strings.Count(string(out), "GTID_NEXT= '") - strings.Count(string(out), "GTID_NEXT= 'AUTOMATIC'")
-	if want := w.executed().Subtract(held).Count(); err != nil || int64(count) != want {
+	if want := wanted.Count(); err != nil || int64(count) != want {
 		w.t.Fatalf("mysqlbinlog has printed %d transactions, want %d: %v\n%s", count, want, err, out)
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"net"
+	"path/filepath"
 	"strings"
 	"sync"
 	"testing"
@@ -28,6 +29,7 @@ func TestBinlogConsumers(t *testing.T) {
 		{"mysqld's own port refuses a consumer", consumerIsConfined},
 		{"a consumer gets no transaction that a failover discards", consumerGetsNothingDiscarded},
 		{"a consumer that does not read delays nothing", stalledConsumer},
+		{"a commit that waited during a rotation is not skipped", consumerGetsCommitOfRotation},
 		{"a consumer cannot acknowledge", consumerCannotAcknowledge},
 		{"the restrictions of accounts hold", consumerAccountsAreRestricted},
 	})
@@ -185,6 +187,27 @@ func stalledConsumer(w *world) {
 	if refusal, _ := errors.AsType[protocol.ServerError](err); refusal.Number != 1053 {
 		w.t.Errorf("a replica answers a consumer with %v, want error 1053", err)
 	}
+}
+
+// consumerGetsCommitOfRotation compares it with a consumer of mysqld's own port, which the header of a file misleads.
+func consumerGetsCommitOfRotation(w *world) {
+	w.createConsumer()
+	w.must(w.inOneSession(w.ha.primary, "XA START 'x'", "INSERT INTO app.ledger VALUES (3100001)", "XA END 'x'", "XA PREPARE 'x'"))
+	before, resume := w.executed(), w.instances[w.others()[0]].pause()
+	result := w.waiting("XA COMMIT 'x'")
+	commit := w.waitingGTID()
+	w.admin(w.ha.primary).exec("FLUSH LOCAL BINARY LOGS")
+	resume()
+	w.must(<-result)
+	w.connect(w.ha.primary).exec("INSERT INTO ledger VALUES (3100002)")
+	direct := w.consume(w.instances[w.ha.primary].setup.Ports.MySQL, before, "SET ROLE ALL")
+	w.eventually("mysqld has skipped the commit", func() bool { return direct.set().Equal(w.executed().Subtract(commit)) })
+	w.awaitConsumer(w.consume(w.binlogPort(), before))
+
+	files, _ := w.instances[w.ha.primary].binlogs()
+	w.equal()
+	w.admin(w.ha.primary).exec("PURGE BINARY LOGS TO '" + filepath.Base(files[len(files)-1]) + "'")
+	w.awaitConsumer(w.consume(w.binlogPort(), before))
 }
 
 func consumerCannotAcknowledge(w *world) {
