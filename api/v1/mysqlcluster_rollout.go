@@ -27,7 +27,7 @@ type RolloutStatus struct {
 	// +optional
 	Failure string `json:"failure,omitempty"`
 
-	// warning is what the checks of revision found that does not hold the update, but may break applications.
+	// warning is what the checks of revision found that may break applications, one finding on each line.
 	// +kubebuilder:validation:MaxLength=2048
 	// +optional
 	Warning string `json:"warning,omitempty"`

@@ -27,10 +27,9 @@ func TestHeavyUpgradeFrom84To97(t *testing.T) {
 		CREATE TABLE hosts (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site, n) REFERENCES racks (site, n) ON UPDATE CASCADE);
 		INSERT INTO sites VALUES (1); INSERT INTO racks VALUES (1, 1), (1, 2); INSERT INTO hosts SELECT * FROM racks`)
 	l.underLoad(t, func(*framework.Load) {
+		mergePatch(t, c.DeepCopy(), `{"spec":{"version":"9.7.4","updateStrategy":{"primary":"Supervised"}}}`)
+		acceptFindings(t, c, "hosts")
 		upgradeReplicas(t, c, "9.7.4")
-		if warning := read(t, c).Status.Rollout.Warning; !strings.Contains(warning, "hosts") {
-			t.Errorf("the warning is %q, want one of the cascade to hosts", warning)
-		}
 		l.app.write(t, "UPDATE sites SET id = 2")
 		mergePatch(t, c.DeepCopy(), `{"spec":{"updateStrategy":{"primary":null}}}`)
 		runsVersion(t, l.c, "9.7.4", 1)

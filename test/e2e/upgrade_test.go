@@ -23,6 +23,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
@@ -235,6 +236,18 @@ func upgradeReplicas(t *testing.T, c *mysqlv1.MySQLCluster, version string) {
 		}
 		return nil
 	})
+}
+
+// acceptFindings runs the command in the status, which must show a finding.
+func acceptFindings(t *testing.T, c *mysqlv1.MySQLCluster, want string) {
+	t.Helper()
+	updateStops(t, c, mysqlv1.ReasonPreflightFailed, "kubectl annotate")
+	shown, _ := install(t, c).run(t, "status") // it fails for a cluster that needs its user
+	_, id, _ := strings.Cut(read(t, c).Status.Rollout.Message, naming.AnnotationAccept+"=")
+	if !strings.Contains(shown, want) || !strings.Contains(shown, id) {
+		t.Errorf("the status lacks %q or %q:\n%s", want, id, shown)
+	}
+	mergePatch(t, c.DeepCopy(), fmt.Sprintf(`{"metadata":{"annotations":{%q:%q}}}`, naming.AnnotationAccept, id))
 }
 
 // The preflight does not see what clients run after it. MySQL 8.4 cannot apply this statement, so both replicas stop.

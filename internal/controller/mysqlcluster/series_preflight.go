@@ -95,10 +95,11 @@ func preflight(ctx context.Context, s *scope, cluster inspect.Cluster, from, to 
 			return &inspect.Findings{Blockers: []string{refusal}}
 		}
 		change.Series = ""
-		facts := upgrade.Facts{To: target, Config: change.To, Removed: mycnf.Removed, Components: to.Spec.MySQL.Components}
+		facts := upgrade.Facts{From: data, To: target, Config: change.To, Removed: mycnf.Removed, Components: to.Spec.MySQL.Components}
 		cluster.Upgrade(ctx, facts, found)
 	}
 	cluster.Settings(ctx, change, found)
+	found.AwaitAcceptance(s.cluster, validation.Series(&s.cluster.Spec))
 	return found
 }
 

@@ -94,7 +94,7 @@ func (s *simInstances) CheckLogins(context.Context, client.Key, *wire.LoginsRequ
 }
 
 func (s *simInstances) FindCalls(context.Context, client.Key, *wire.CallsRequest) (*wire.CallsReply, error) {
-	return &wire.CallsReply{Calls: s.calls}, nil
+	return &wire.CallsReply{Calls: s.calls, Complete: true}, nil
 }
 
 func (s *simInstances) OpenTables(_ context.Context, key client.Key, request *wire.OpenRequest) (*wire.OpenReply, error) {
@@ -206,6 +206,34 @@ func (e *env) mustHold(want string) {
 	}
 }
 
+// acceptFindings runs the command in the message.
+func (e *env) acceptFindings() {
+	e.t.Helper()
+	e.mustHold("kubectl annotate")
+	_, id, _ := strings.Cut(e.get().Status.Rollout.Message, naming.AnnotationAccept+"=")
+	e.edit(func(c *mysqlv1.MySQLCluster) {
+		metav1.SetMetaDataAnnotation(&c.ObjectMeta, naming.AnnotationAccept, id)
+	})
+}
+
+func TestFindingStopsTheUpgradeUntilExactlyItIsAccepted(t *testing.T) {
+	t.Parallel()
+	e := clusterOf84(t, 3)
+	e.sim.calls = []*wire.Call{{Kind: "query", Name: "SELECT MD5(?)"}}
+	e.edit(setVersion("9.7.4"))
+	e.acceptFindings()
+	e.sim.calls = append(e.sim.calls, &wire.Call{Kind: "column", Schema: "app", Name: "books.library", Word: "LIBRARY"})
+	e.clock.SetTime(e.clock.Now().Add(10 * time.Second)) // the answers expire
+	e.acceptFindings()
+	if got := e.get().Status.Rollout.Warning; !strings.Contains(got, "SELECT MD5(?)\"\nMySQL 9.7 reserves LIBRARY") {
+		t.Errorf("the findings are %q", got)
+	}
+	e.sim.calls = append(e.sim.calls, &wire.Call{Kind: "prepared statement", Name: "DO SHA1(?)"})
+	e.clock.SetTime(e.clock.Now().Add(10 * time.Second)) // the answers expire
+	e.mustSettle()
+	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
+}
+
 func TestUpgradeWithRemovedFunctionNeedsTheComponentAndEveryTable(t *testing.T) {
 	t.Parallel()
 	e := clusterOf84(t, 3)
@@ -218,6 +246,7 @@ func TestUpgradeWithRemovedFunctionNeedsTheComponentAndEveryTable(t *testing.T) 
 	}
 	e.sim.unopened = []*wire.OpenFailure{{Table: &wire.TableName{Schema: "app", Name: "page"}, Error: "Error 3763"}}
 	e.edit(func(c *mysqlv1.MySQLCluster) { c.Spec.MySQL.Components = []string{mycnf.ClassicHashing} })
+	e.acceptFindings()
 	e.mustUpdate(mysqlv1.RolloutRolledBack, "c-2", "c-2")
 	if got := e.get().Status; !strings.Contains(got.Rollout.Failure, "c-2 cannot open app.page") || got.HA.Epoch != epoch {
 		t.Errorf("epoch %d after %d, with the failure %q", got.HA.Epoch, epoch, got.Rollout.Failure)

@@ -88,6 +88,7 @@ func TestUpgradeChecksFindRemovedHashFunctions(t *testing.T) {
 	for _, statement := range []string{
 		"CREATE TABLE page (id INT PRIMARY KEY, url TEXT, digest CHAR(32) AS (MD5(url)) STORED)",
 		"CREATE TABLE note (id INT PRIMARY KEY, body TEXT)",
+		"CREATE TABLE books (id INT PRIMARY KEY, library INT, external INT)", "PREPARE s FROM 'SELECT SHA1(?) AS hashes'",
 		"CREATE VIEW digests AS SELECT SHA1(body) AS d FROM note",
 		"CREATE VIEW numbers AS SELECT MD5(id) AS d FROM note",
 		"CREATE TRIGGER stamp BEFORE INSERT ON note FOR EACH ROW SET NEW.body = MD5(NEW.body)",
@@ -102,10 +103,10 @@ func TestUpgradeChecksFindRemovedHashFunctions(t *testing.T) {
 	if mustName(t, "the lockout", checks.PreflightFailed, "legacy"); strings.Contains(checks.PreflightFailed, "partial_revokes") {
 		t.Errorf("the operator's own accounts hold a change: %s", checks.PreflightFailed)
 	}
-	facts := upgrade.Facts{To: version.MySQL{Major: 9, Minor: 7, Patch: 4}}
+	facts := upgrade.Facts{From: version.MySQL{Major: 8, Minor: 4}, To: version.MySQL{Major: 9, Minor: 7, Patch: 4}}
 	checks = w.findings(func(f *inspect.Findings) { w.inspected().Upgrade(t.Context(), facts, f) })
 	mustName(t, "the blocker", checks.PreflightFailed, "page digests numbers legacy")
-	mustName(t, "the warning", *checks.Warning, "stamp")
+	mustName(t, "the warning", *checks.Warning, "stamp library external hashes")
 
 	replica := w.instances["db-1"]
 	replica.writeSettings(mycnf.Settings{})

@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"regexp"
+	"slices"
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -26,8 +27,10 @@ const (
 	// formEscaped is formPrinted with quotes and backslashes escaped once more.
 	formEscaped
 	// formLoose is text whose strings cannot be told apart, because their escapes are lost, or in which function names
-	// may be quoted. Something that only looks like a call counts, which causes no more than a warning.
+	// may be quoted. Something that only looks like a call counts, which the user can accept.
 	formLoose
+	// formName is the name of an object.
+	formName
 )
 
 // source is a place where the server keeps SQL text. The strings are parts of a query.
@@ -38,7 +41,7 @@ type source struct {
 
 func sources() []source {
 	const is = "information_schema."
-	return []source{
+	return slices.Concat([]source{
 		{`'table'`, "TABLE_SCHEMA", "TABLE_NAME", `IF(EXTRA LIKE '%DEFAULT_GENERATED%', COLUMN_DEFAULT, GENERATION_EXPRESSION)`, is + "COLUMNS", formEscaped},
 		{`'table'`, "TABLE_SCHEMA", "TABLE_NAME", "EXPRESSION", is + "STATISTICS", formEscaped},
 		{
@@ -46,22 +49,36 @@ func sources() []source {
 			ON t.CONSTRAINT_TYPE = 'CHECK' AND t.CONSTRAINT_SCHEMA = c.CONSTRAINT_SCHEMA AND t.CONSTRAINT_NAME = c.CONSTRAINT_NAME`, formEscaped,
 		},
 		{`'view'`, "TABLE_SCHEMA", "TABLE_NAME", "VIEW_DEFINITION", is + "VIEWS", formPrinted},
+	}, programs(), []source{queries("DIGEST_TEXT")})
+}
+
+func programs() []source {
+	const is = "information_schema."
+	return []source{
 		{"LOWER(ROUTINE_TYPE)", "ROUTINE_SCHEMA", "ROUTINE_NAME", "ROUTINE_DEFINITION", is + "ROUTINES", formLoose},
 		{`'trigger'`, "TRIGGER_SCHEMA", "TRIGGER_NAME", "ACTION_STATEMENT", is + "TRIGGERS", formLoose},
 		{`'event'`, "EVENT_SCHEMA", "EVENT_NAME", "EVENT_DEFINITION", is + "EVENTS", formLoose},
-		{`'query'`, "COALESCE(SCHEMA_NAME, '')", "DIGEST_TEXT", "DIGEST_TEXT", `(SELECT SCHEMA_NAME, DIGEST_TEXT
-			FROM performance_schema.events_statements_summary_by_digest WHERE LAST_SEEN > NOW() - INTERVAL 7 DAY
-				AND DIGEST_TEXT NOT LIKE 'CREATE %' AND DIGEST_TEXT NOT LIKE 'ALTER %') recent`, formLoose},
 	}
 }
 
-// query returns the rows that mention one of the functions, whose names need no quoting.
-func (s source) query(functions []string) string {
-	var mentions []string
-	for _, name := range functions {
-		mentions = append(mentions, fmt.Sprintf(`LOCATE('%s', LOWER(CONVERT(%s USING utf8mb4))) > 0`, name, s.text))
+// queries are named by their text without values, whichever text is searched.
+func queries(text string) source {
+	return source{`'query'`, "COALESCE(SCHEMA_NAME, '')", "DIGEST_TEXT", text, `(SELECT SCHEMA_NAME, DIGEST_TEXT, QUERY_SAMPLE_TEXT FROM ` +
+		recentQueries + ` AND DIGEST_TEXT NOT LIKE 'CREATE %' AND DIGEST_TEXT NOT LIKE 'ALTER %') recent`, formLoose}
+}
+
+// mentions returns a condition on a text. The words need no quoting.
+func mentions(text string, words []string) string {
+	conditions := []string{"FALSE"}
+	for _, word := range words {
+		conditions = append(conditions, fmt.Sprintf(`LOCATE('%s', LOWER(CONVERT(%s USING utf8mb4))) > 0`, strings.ToLower(word), text))
 	}
-	where := "(" + strings.Join(mentions, " OR ") + ")"
+	return "(" + strings.Join(conditions, " OR ") + ")"
+}
+
+// query returns the rows that mention one of some words.
+func (s source) query(words []string) string {
+	where := mentions(s.text, words)
 	if s.kind != `'query'` { // a query may read any schema, whichever is its default
 		where += " AND " + s.schema + " NOT IN " + systemSchemas
 	}
@@ -97,28 +114,48 @@ func (f textForm) calls(pattern *regexp.Regexp, text string) bool {
 	return pattern.MatchString(text)
 }
 
-// findCalls returns the objects and the queries of the last week that call one of the functions.
-func findCalls(ctx context.Context, conn *sql.Conn, functions []string) (*wire.CallsReply, error) {
-	pattern, err := callPattern(functions)
+// search is one run of findCalls.
+type search struct {
+	*wire.CallsRequest
+	uses
+
+	pattern *regexp.Regexp
+}
+
+// findCalls returns the objects and the statements of the last week that the new series affects. remember gets the
+// prepared statements of this search, and adds those of all.
+func findCalls(ctx context.Context, conn *sql.Conn, request *wire.CallsRequest, remember func(found, into *uses)) (_ *wire.CallsReply, err error) {
+	s := &search{CallsRequest: request}
+	if s.pattern, err = callPattern(request.GetFunctions()); err != nil {
+		return nil, err
+	} else if i := slices.IndexFunc(request.GetWords(), func(word string) bool { return !functionName.MatchString(word) }); i >= 0 {
+		return nil, fmt.Errorf("%q is not a keyword", request.GetWords()[i])
+	}
+	for _, step := range []func(context.Context, *sql.Conn) error{s.findFunctions, s.findWords, s.findDependents} {
+		if err := step(ctx, conn); err != nil {
+			return nil, err
+		}
+	}
+	prepared, err := s.samplePrepared(ctx, conn)
 	if err != nil {
 		return nil, err
 	}
-	type call struct{ kind, schema, name string }
-	reply, seen, counts := &wire.CallsReply{}, map[call]bool{}, map[string]int{}
-	for _, s := range sources() {
-		var c call
+	remember(prepared, &s.uses)
+	cascades, err := findCascades(ctx, conn)
+	return &wire.CallsReply{Calls: s.calls(), Cascades: cascades, Complete: true}, err
+}
+
+func (s *search) findFunctions(ctx context.Context, conn *sql.Conn) error {
+	for _, from := range sources() {
+		var one use
 		var text string
-		err := eachRow(ctx, conn, s.query(functions), []any{&c.kind, &c.schema, &c.name, &text}, func() {
-			if !seen[c] && counts[c.kind] < maxCalls && s.form.calls(pattern, text) {
-				seen[c] = true
-				counts[c.kind]++
-				reply.Calls = append(reply.Calls, &wire.Call{Kind: c.kind, Schema: shorten(c.schema), Name: shorten(c.name)})
+		if err := eachRow(ctx, conn, from.query(s.GetFunctions()), []any{&one.kind, &one.schema, &one.name, &text}, func() {
+			if from.form.calls(s.pattern, text) {
+				s.add(one)
 			}
-		})
-		if err != nil {
-			return nil, fmt.Errorf("search for removed functions: %w", err)
+		}); err != nil {
+			return fmt.Errorf("search for removed functions: %w", err)
 		}
 	}
-	reply.Cascades, err = findCascades(ctx, conn)
-	return reply, err
+	return nil
 }

@@ -3,10 +3,12 @@
 package upgrade
 
 import (
+	"context"
 	"database/sql"
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
@@ -65,6 +67,7 @@ func TestChecksOnARealServer(t *testing.T) {
 		`CREATE TABLE gone (c INT)`, `CREATE VIEW <broken> AS SELECT c FROM gone`, `DROP TABLE gone`,
 		`USE mysql`, `DO SHA2('a', 0)`, `SET GLOBAL sql_select_limit = 1, GLOBAL max_join_size = 10`)
 	t.Run("calls are found in every kind of object", func(t *testing.T) { callsAreFound(t, server) })
+	t.Run("words, prepared statements and defaults are found", func(t *testing.T) { otherUsesAreFound(t, server) })
 	t.Run("cascades through two levels are found", func(t *testing.T) { cascadesAreFound(t, server) })
 	t.Run("only broken tables fail", func(t *testing.T) { onlyBrokenTablesFail(t, server) })
 	t.Run("accounts are described", func(t *testing.T) { accountsAreDescribed(t, server) })
@@ -86,7 +89,7 @@ func cascadesAreFound(t *testing.T, server *mysqld.Server) {
 
 func callsAreFound(t *testing.T, server *mysqld.Server) {
 	t.Helper()
-	reply, err := findCalls(t.Context(), rootSession(t, server), []string{"sha2", "sha"})
+	reply, err := findCalls(t.Context(), rootSession(t, server), &wire.CallsRequest{Functions: []string{"sha2", "sha"}}, func(_, _ *uses) {})
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -103,6 +106,50 @@ func callsAreFound(t *testing.T, server *mysqld.Server) {
 	}
 	if !slices.Equal(got, want) {
 		t.Errorf("calls = %q, want %q", got, want)
+	}
+}
+
+// ENGINES stands in for a new reserved word, and CRC32() for a removed function.
+func otherUsesAreFound(t *testing.T, server *mysqld.Server) {
+	t.Helper()
+	execAll(t, server, slices.Concat([]string{
+		`CREATE DATABASE w`, `USE w`, `/*!80400 SET restrict_fk_on_non_standard_key = OFF */`,
+		`CREATE TABLE cars (id INT PRIMARY KEY, engines INT, two_engines INT, KEY (engines))`, `CREATE TABLE Engines (id INT, FOREIGN KEY (id) REFERENCES cars (ID))`,
+		`CREATE TABLE loose (n INT, FOREIGN KEY (n) REFERENCES cars (engines))`, `CREATE PROCEDURE bare() SELECT 1 AS engines`,
+		"CREATE PROCEDURE quoted() SELECT 'engines' AS `engines`, cars.engines, @engines FROM cars", `CREATE PROCEDURE takes(engines INT) DO 1`,
+		`DO (SELECT engines FROM cars WHERE id = 4711)`, "DO (SELECT `engines` FROM cars)", `EXPLAIN SELECT 1, 2`,
+	}, slices.Repeat([]string{`EXPLAIN SELECT 1`, `EXPLAIN FORMAT=JSON SELECT 1`, `EXPLAIN FORMAT=TREE SELECT 1`, `DESCRIBE cars`}, 20))...)
+	client := rootSession(t, server)
+	ctx, stop := context.WithCancel(t.Context())
+	var running sync.WaitGroup
+	running.Go(func() { // the driver prepares, executes and closes each statement
+		for ctx.Err() == nil {
+			_, _ = client.ExecContext(t.Context(), "DO CRC32(CONCAT('secret', ?))", 1)
+		}
+	})
+	var memory preparedUses
+	find := func() (got []string) {
+		reply, err := findCalls(t.Context(), rootSession(t, server), &wire.CallsRequest{Functions: []string{"crc32"}, Words: []string{"ENGINES"}},
+			func(found, into *uses) { memory.merge("key", found, into) })
+		if err != nil {
+			t.Error(err)
+		}
+		for _, c := range reply.GetCalls() {
+			got = append(got, strings.TrimSpace(c.GetKind()+" "+c.GetName()+" "+c.GetWord()+c.GetVariable()))
+		}
+		slices.Sort(got)
+		return got
+	}
+	want := []string{
+		"column cars.engines ENGINES", "prepared statement DO CRC32(CONCAT(?, ?))", "procedure bare ENGINES", "procedure takes ENGINES",
+		"query DO ( SELECT ENGINES FROM `cars` WHERE `id` = ? ) ENGINES", "query EXPLAIN FORMAT = JSON SELECT ? explain_json_format_version",
+		"query EXPLAIN SELECT ? explain_format", "table Engines ENGINES", "table loose restrict_fk_on_non_standard_key",
+	}
+	during := find()
+	stop()
+	running.Wait()
+	if after := find(); !slices.Equal(during, want) || !slices.Equal(after, want) {
+		t.Errorf("found %q, and later %q", during, after)
 	}
 }
 

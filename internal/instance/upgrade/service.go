@@ -34,6 +34,8 @@ type service struct {
 	log   logr.Logger
 	calls task[*wire.CallsReply]
 	opens task[*wire.OpenReply]
+
+	prepared preparedUses
 }
 
 // Preflight implements wire.UpgradeServer. It uses a connection of its own, so that it cannot delay the manager's loop.
@@ -66,10 +68,10 @@ func (s *service) CheckLogins(ctx context.Context, request *wire.LoginsRequest) 
 
 // FindCalls implements wire.UpgradeServer.
 func (s *service) FindCalls(ctx context.Context, request *wire.CallsRequest) (*wire.CallsReply, error) {
-	functions := request.GetFunctions()
-	return s.calls.poll(ctx, s.taskKey(functions), &wire.CallsReply{Pending: true}, func(ctx context.Context) (*wire.CallsReply, error) {
+	key := s.taskKey([][]string{request.GetFunctions(), request.GetWords()})
+	return s.calls.poll(ctx, key, &wire.CallsReply{Pending: true}, func(ctx context.Context) (*wire.CallsReply, error) {
 		return inSession(ctx, s.paths, naming.AccountManager, func(conn *sql.Conn) (*wire.CallsReply, error) {
-			return findCalls(ctx, conn, functions)
+			return findCalls(ctx, conn, request, func(found, into *uses) { s.prepared.merge(key, found, into) })
 		})
 	})
 }

@@ -56,7 +56,7 @@ func connect(ctx context.Context, db *sql.DB) (*sql.Conn, error) {
 		return nil, fmt.Errorf("log in: %w", err)
 	}
 	_, err = conn.ExecContext(ctx, `SET NAMES utf8mb4, SESSION sql_select_limit = 18446744073709551615, SESSION sql_big_selects = 1,
-		SESSION lock_wait_timeout = 5, SESSION transaction_read_only = 1`)
+		SESSION lock_wait_timeout = 5, SESSION group_concat_max_len = 65536, SESSION transaction_read_only = 1`)
 	if err != nil {
 		return nil, errors.Join(fmt.Errorf("set up the session: %w", err), conn.Close())
 	}

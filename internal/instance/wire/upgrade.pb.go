@@ -421,6 +421,7 @@ func (x *LoginAccount) GetOnlyRoles() bool {
 type CallsRequest struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	Functions     []string               `protobuf:"bytes,1,rep,name=functions,proto3" json:"functions,omitempty"` // in lower case
+	Words         []string               `protobuf:"bytes,2,rep,name=words,proto3" json:"words,omitempty"`         // that become reserved, in upper case
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -462,13 +463,22 @@ func (x *CallsRequest) GetFunctions() []string {
 	return nil
 }
 
+func (x *CallsRequest) GetWords() []string {
+	if x != nil {
+		return x.Words
+	}
+	return nil
+}
+
 type CallsReply struct {
 	state   protoimpl.MessageState `protogen:"open.v1"`
 	Pending bool                   `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"` // there is no result yet
 	// calls has at most a fixed number of each kind.
 	Calls []*Call `protobuf:"bytes,2,rep,name=calls,proto3" json:"calls,omitempty"`
 	// cascades are tables that an update reaches through two levels of foreign keys, the second of which is composite.
-	Cascades      []*TableName `protobuf:"bytes,3,rep,name=cascades,proto3" json:"cascades,omitempty"`
+	Cascades []*TableName `protobuf:"bytes,3,rep,name=cascades,proto3" json:"cascades,omitempty"`
+	// complete is false for release 0.5.0, which searches only for functions, and not in prepared statements.
+	Complete      bool `protobuf:"varint,4,opt,name=complete,proto3" json:"complete,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -524,12 +534,21 @@ func (x *CallsReply) GetCascades() []*TableName {
 	return nil
 }
 
-// Call is an object or a query that calls one of the functions.
+func (x *CallsReply) GetComplete() bool {
+	if x != nil {
+		return x.Complete
+	}
+	return false
+}
+
+// Call is an object or a query that calls one of the functions, unless it has a word or a variable.
 type Call struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
-	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"` // table, view, procedure, function, trigger, event or query
+	Kind          string                 `protobuf:"bytes,1,opt,name=kind,proto3" json:"kind,omitempty"` // database, table, column, view, procedure, function, trigger, event, query or prepared statement
 	Schema        string                 `protobuf:"bytes,2,opt,name=schema,proto3" json:"schema,omitempty"`
-	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"` // for a query, the start of its text without values
+	Name          string                 `protobuf:"bytes,3,opt,name=name,proto3" json:"name,omitempty"`         // for a query, the start of its text without values
+	Word          string                 `protobuf:"bytes,4,opt,name=word,proto3" json:"word,omitempty"`         // one of the request's that it uses as a name
+	Variable      string                 `protobuf:"bytes,5,opt,name=variable,proto3" json:"variable,omitempty"` // on whose changed default it depends
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -581,6 +600,20 @@ func (x *Call) GetSchema() string {
 func (x *Call) GetName() string {
 	if x != nil {
 		return x.Name
+	}
+	return ""
+}
+
+func (x *Call) GetWord() string {
+	if x != nil {
+		return x.Word
+	}
+	return ""
+}
+
+func (x *Call) GetVariable() string {
+	if x != nil {
+		return x.Variable
 	}
 	return ""
 }
@@ -832,18 +865,22 @@ const file_upgrade_proto_rawDesc = "" +
 	"\rpattern_grant\x18\x06 \x01(\bR\fpatternGrant\x12\x14\n" +
 	"\x05proxy\x18\a \x01(\bR\x05proxy\x12\x1d\n" +
 	"\n" +
-	"only_roles\x18\b \x01(\bR\tonlyRoles\",\n" +
+	"only_roles\x18\b \x01(\bR\tonlyRoles\"B\n" +
 	"\fCallsRequest\x12\x1c\n" +
-	"\tfunctions\x18\x01 \x03(\tR\tfunctions\"\x8b\x01\n" +
+	"\tfunctions\x18\x01 \x03(\tR\tfunctions\x12\x14\n" +
+	"\x05words\x18\x02 \x03(\tR\x05words\"\xa7\x01\n" +
 	"\n" +
 	"CallsReply\x12\x18\n" +
 	"\apending\x18\x01 \x01(\bR\apending\x12+\n" +
 	"\x05calls\x18\x02 \x03(\v2\x15.keelson.wire.v1.CallR\x05calls\x126\n" +
-	"\bcascades\x18\x03 \x03(\v2\x1a.keelson.wire.v1.TableNameR\bcascades\"F\n" +
+	"\bcascades\x18\x03 \x03(\v2\x1a.keelson.wire.v1.TableNameR\bcascades\x12\x1a\n" +
+	"\bcomplete\x18\x04 \x01(\bR\bcomplete\"v\n" +
 	"\x04Call\x12\x12\n" +
 	"\x04kind\x18\x01 \x01(\tR\x04kind\x12\x16\n" +
 	"\x06schema\x18\x02 \x01(\tR\x06schema\x12\x12\n" +
-	"\x04name\x18\x03 \x01(\tR\x04name\"A\n" +
+	"\x04name\x18\x03 \x01(\tR\x04name\x12\x12\n" +
+	"\x04word\x18\x04 \x01(\tR\x04word\x12\x1a\n" +
+	"\bvariable\x18\x05 \x01(\tR\bvariable\"A\n" +
 	"\vOpenRequest\x122\n" +
 	"\x06tables\x18\x01 \x03(\v2\x1a.keelson.wire.v1.TableNameR\x06tables\"\x9d\x01\n" +
 	"\tOpenReply\x12\x18\n" +

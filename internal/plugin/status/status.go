@@ -198,5 +198,8 @@ func rolloutRows(c *mysqlv1.MySQLCluster) [][]string {
 	if data := c.Status.MySQL; data != nil && c.Spec.Version != "" && data.Version != c.Spec.Version {
 		rows = append(rows, []string{"MySQL:", data.Version + " on the primary, " + c.Spec.Version + " requested"})
 	}
+	for line := range strings.Lines(r.Warning) {
+		rows = append(rows, []string{"Finding:", strings.TrimSpace(line)})
+	}
 	return rows
 }

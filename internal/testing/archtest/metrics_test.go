@@ -19,9 +19,9 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/keelson-dev/mysql-operator/internal/instance/binloghold"
-	"github.com/keelson-dev/mysql-operator/internal/instance/consumers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/collector"
 	"github.com/keelson-dev/mysql-operator/internal/instance/component"
+	"github.com/keelson-dev/mysql-operator/internal/instance/consumers"
 	"github.com/keelson-dev/mysql-operator/internal/instance/flowcontrol"
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/pressure"

@@ -8,7 +8,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
-func TestCascadesWarnUnlessInnoDBEnforcesThem(t *testing.T) {
+func TestCascadesAreFoundUnlessInnoDBEnforcesThem(t *testing.T) {
 	hosts := Table{"app", "hosts"}
 	for _, c := range []struct{ to, native, want string }{
 		{"9.7.4", "OFF", "to " + hosts.String() + " can fail"}, {"9.7.4", "on", ""}, {"8.4.2", "OFF", ""},
@@ -18,6 +18,6 @@ func TestCascadesWarnUnlessInnoDBEnforcesThem(t *testing.T) {
 			t.Fatal(err)
 		}
 		f := Facts{To: to, Config: map[string]string{"loose_" + nativeForeignKeys: c.native}, Cascades: []Table{hosts, hosts}}
-		mustContain(t, c.to+" with "+c.native, CascadeWarning(f), c.want)
+		mustContain(t, c.to+" with "+c.native, f.cascadeFinding().Message, c.want)
 	}
 }

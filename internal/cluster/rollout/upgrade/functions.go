@@ -5,7 +5,6 @@ package upgrade
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
@@ -13,13 +12,17 @@ import (
 
 // The kinds of a Call that are not stored programs.
 const (
-	kindTable = "table"
-	kindView  = "view"
-	kindQuery = "query"
+	kindTable    = "table"
+	kindView     = "view"
+	kindQuery    = "query"
+	kindPrepared = "prepared statement"
 )
 
-// Call is an object or a recent query that calls a removed function.
-type Call struct{ Kind, Schema, Name string }
+// Call is an object or a recent statement that uses a Word which becomes reserved, or depends on the default of a
+// Variable, or else calls a removed function.
+type Call struct{ Kind, Schema, Name, Word, Variable string }
+
+func (c Call) isStatement() bool { return c.Kind == kindQuery || c.Kind == kindPrepared }
 
 // removal is the functions that a series has removed.
 type removal struct {
@@ -60,45 +63,27 @@ func (f Facts) callBlockers() (out []string) {
 	if tables := f.callers(func(kind string) bool { return kind == kindTable }); len(tables) > 0 {
 		out = append(out, fmt.Sprintf("MySQL %s cannot open a table whose generated column, default, check or index calls %s, "+
 			"even with a component (%s): use %s, or make the column an ordinary one that the application or a trigger fills",
-			f.To.Series(), r.names, list(tables), r.successor))
+			f.To.Series(), r.names, tables, r.successor))
 	}
 	if views := f.callers(func(kind string) bool { return kind == kindView }); len(views) > 0 && !slices.Contains(f.Components, r.component) {
-		out = append(out, fmt.Sprintf("MySQL %s cannot open a view that calls %s (%s): %s", f.To.Series(), r.names, list(views), r.remedy()))
+		out = append(out, fmt.Sprintf("MySQL %s cannot open a view that calls %s (%s): %s", f.To.Series(), r.names, views, r.remedy()))
 	}
 	return out
 }
 
-// Warning describes the stored programs and recent queries that call a removed function, or returns "". They do not
-// block the upgrade, because they lose no data and may not be in use any more.
-func Warning(f Facts) string {
+// callFinding describes the stored programs and recent statements that call a removed function. They are no blockers,
+// because they lose no data and may not be in use any more.
+func (f Facts) callFinding() Finding {
 	r := removalIn(f.To)
 	loaded := slices.Contains(f.Components, r.component) // otherwise a view is a blocker
-	found := slices.DeleteFunc([]string{
-		list(f.callers(func(kind string) bool { return kind != kindTable && kind != kindQuery && (kind != kindView || loaded) })),
-		list(f.callers(func(kind string) bool { return kind == kindQuery })),
-	}, func(text string) bool { return text == "" })
-	switch callers := strings.Join(found, "; "); {
-	case callers == "":
-		return ""
-	case loaded:
-		return fmt.Sprintf("with %s, a call of %s fails unless its argument is a string: pass other types through CONCAT() in %s",
-			r.component, r.names, callers)
-	default:
-		return fmt.Sprintf("a call of %s fails on MySQL %s: %s; it is called by %s", r.names, f.To.Series(), r.remedy(), callers)
+	found := f.callers(func(kind string) bool { return kind != kindTable && (kind != kindView || loaded) })
+	if loaded {
+		return found.finding("argument", fmt.Sprintf("with %s, a call of %s fails unless its argument is a string: pass other types through CONCAT() in ",
+			r.component, r.names))
 	}
+	return found.finding("function", fmt.Sprintf("a call of %s fails on MySQL %s: %s; it is called by ", r.names, f.To.Series(), r.remedy()))
 }
 
-// callers returns the names of the calls of some kinds, sorted and without duplicates.
-func (f Facts) callers(wanted func(kind string) bool) (names []string) {
-	for _, c := range f.Calls {
-		switch {
-		case !wanted(c.Kind):
-		case c.Kind == kindQuery:
-			names = append(names, `query "`+c.Name+`"`)
-		default:
-			names = append(names, c.Kind+" "+Table{c.Schema, c.Name}.String())
-		}
-	}
-	slices.Sort(names)
-	return slices.Compact(names)
+func (f Facts) callers(wanted func(kind string) bool) uses {
+	return f.uses(func(c Call) bool { return c.Word == "" && c.Variable == "" && wanted(c.Kind) })
 }

@@ -16,7 +16,7 @@ func mustContain(t *testing.T, what, got, want string) {
 	}
 }
 
-func TestRemovedFunctionBlocksOrWarnsByKind(t *testing.T) {
+func TestRemovedFunctionBlocksOrIsFoundByKind(t *testing.T) {
 	hashing := []string{mycnf.ClassicHashing}
 	for _, c := range []struct {
 		kind             string
@@ -31,9 +31,32 @@ func TestRemovedFunctionBlocksOrWarnsByKind(t *testing.T) {
 		{"query", nil, "", `called by query "b"`},
 		{"procedure", hashing, "", "through CONCAT() in procedure a.b"},
 	} {
-		f := Facts{To: v97, Components: c.components, Calls: []Call{{c.kind, "a", "b"}, {c.kind, "a", "b"}}}
+		f := Facts{To: v97, Components: c.components, Calls: []Call{{c.kind, "a", "b", "", ""}, {c.kind, "a", "b", "", ""}}}
 		mustContain(t, c.kind+": Blockers()", strings.Join(Blockers(f), "; "), c.blocker)
-		mustContain(t, c.kind+": Warning()", Warning(f), c.warning)
+		mustContain(t, c.kind+": callFinding()", f.callFinding().Message, c.warning)
+	}
+}
+
+func TestFindingsNameTheirCauseAndRemedy(t *testing.T) {
+	explain := Call{Kind: "query", Name: "EXPLAIN SELECT ?", Variable: "explain_format"}
+	for want, f := range map[string]Facts{
+		`called by prepared statement "DO SHA1(?)"`: {Calls: []Call{{Kind: kindPrepared, Name: "DO SHA1(?)"}}},
+		"reserves EXTERNAL, LIBRARY, so a statement fails unless it quotes that name: check database external, table a.library": {
+			Calls: []Call{{Kind: "table", Schema: "a", Name: "library", Word: "LIBRARY"}, {Kind: "database", Schema: "external", Word: "EXTERNAL"}},
+		},
+		"add loose-explain_format = TRADITIONAL": {Calls: []Call{explain}},
+		"c-1 has an earlier instance manager":    {Unsearched: []string{"c-1"}},
+		"": {
+			Calls:  []Call{explain, {Kind: "table", Variable: "restrict_fk_on_non_standard_key"}},
+			Config: map[string]string{"loose_explain_format": "TREE"},
+		},
+	} {
+		var got string
+		f.To = v97
+		for _, one := range Findings(f) {
+			got += one.Message
+		}
+		mustContain(t, "Findings()", got+strings.Join(Blockers(f), ""), want)
 	}
 }
 
@@ -41,7 +64,7 @@ func TestLongNamesLeaveRoomForTheRemedies(t *testing.T) {
 	f := Facts{To: v97}
 	for i := range 1000 {
 		schema, name := strings.Repeat("\n€", 32), strings.Repeat("€", 63)+string(rune(0x4e00+i))
-		f.Calls = append(f.Calls, Call{"table", schema, name}, Call{"view", schema, name})
+		f.Calls = append(f.Calls, Call{"table", schema, name, "", ""}, Call{"view", schema, name, "", ""})
 	}
 	got := strings.Join(Blockers(f), "; ")
 	if len(got) > 2048 || strings.Contains(got, "\n") || !strings.Contains(got, "and 999 more") {

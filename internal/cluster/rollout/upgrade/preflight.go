@@ -23,18 +23,20 @@ const nativePlugin = "mysql_native_password"
 
 // Facts are the input of the preflight for an upgrade to the next series.
 type Facts struct {
-	To version.MySQL
+	From, To version.MySQL
 	// Config holds the settings for the new version, and Removed reports whether its series has dropped one.
 	Config  map[string]string
 	Removed func(series, key string) bool
 	// NativeAccounts are the accounts that use mysql_native_password.
 	NativeAccounts []string
 	PreparedXA     bool
-	// Calls are the uses of RemovedFunctions, and Components is spec.mysql.components.
+	// Calls are what the instances have found, and Components is spec.mysql.components.
 	Calls      []Call
 	Components []string
 	// Cascades are the tables that an update reaches through two levels of foreign keys, the second of them composite.
 	Cascades []Table
+	// Unsearched are the instances that have searched only for functions.
+	Unsearched []string
 }
 
 // Blockers returns everything that would make the upgrade fail or lock clients out, each with its remedy.

@@ -5,19 +5,47 @@ package inspect
 import (
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
+
+	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/kube/finding"
+	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // Findings is the result of the checks that precede an update.
 type Findings struct {
-	Blockers, Pending, Warnings []string
+	Blockers, Pending []string
+	// Found is what the user may accept.
+	Found []upgrade.Finding
+}
+
+// AwaitAcceptance adds a blocker unless the cluster's annotation accepts all that was found for a series.
+func (f *Findings) AwaitAcceptance(cluster metav1.Object, series string) {
+	if len(f.Found) == 0 {
+		return
+	}
+	facts := []string{string(cluster.GetUID()), series}
+	for _, one := range f.Found {
+		facts = append(facts, one.Facts...)
+	}
+	switch all := finding.New("upgrade", "", facts...); {
+	case len(f.Pending) > 0 || !all.Blocks(cluster.GetAnnotations()):
+	case len(f.Blockers) > 0:
+		f.Blockers = append(f.Blockers, "status.rollout.warning has further findings")
+	default:
+		f.Blockers = []string{fmt.Sprintf("applications may fail on MySQL %s; fix the findings in status.rollout.warning, which kubectl mysql status shows, "+
+			"or accept them with: kubectl annotate --overwrite -n %s mysqlcluster %s %s=%s",
+			series, cluster.GetNamespace(), cluster.GetName(), naming.AnnotationAccept, all.ID)}
+	}
 }
 
 // Passed reports whether nothing holds the update.
@@ -27,7 +55,11 @@ func (f *Findings) Passed() bool { return len(f.Blockers)+len(f.Pending) == 0 }
 func (f *Findings) Checks() rollout.Checks {
 	checks := rollout.Checks{PreflightFailed: strings.Join(f.Blockers, "; "), PreflightPending: strings.Join(slices.Compact(f.Pending), "; ")}
 	if len(f.Pending) == 0 {
-		checks.Warning = new(strings.Join(f.Warnings, "; "))
+		var lines []string
+		for _, one := range f.Found {
+			lines = append(lines, one.Message)
+		}
+		checks.Warning = new(strings.Join(lines, "\n"))
 	}
 	return checks
 }
@@ -79,17 +111,13 @@ func (c Cluster) Upgrade(ctx context.Context, facts upgrade.Facts, into *Finding
 		err = c.search(ctx, &facts)
 	}
 	into.Blockers = append(into.Blockers, upgrade.Blockers(facts)...)
-	for _, warning := range []string{upgrade.Warning(facts), upgrade.CascadeWarning(facts)} {
-		if warning != "" {
-			into.Warnings = append(into.Warnings, warning)
-		}
-	}
+	into.Found = upgrade.Findings(facts)
 	if err != nil {
 		into.Pending = append(into.Pending, "the upgrade cannot be checked yet: "+err.Error())
 	}
 }
 
-var errSearching = errors.New("the schema is being searched for removed functions")
+var errSearching = errors.New("the schema and the recent statements are being searched")
 
 // search asks every member, because each has served other queries. With an error, it still adds what it has found.
 func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
@@ -99,16 +127,20 @@ func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
 	}
 	for _, m := range c.Members {
 		reply, failure := ask(c, m, "calls", func() (*wire.CallsReply, error) {
-			return c.Client.FindCalls(ctx, m.Key, &wire.CallsRequest{Functions: functions})
+			return c.Client.FindCalls(ctx, m.Key, &wire.CallsRequest{Functions: functions, Words: version.ReservedWords(facts.From, facts.To)})
 		})
 		switch {
 		case failure != nil:
 			err = failure
 		case reply.GetPending():
 			err = errSearching
+		case !reply.GetComplete():
+			facts.Unsearched = append(facts.Unsearched, m.Key.Instance)
 		}
 		for _, call := range reply.GetCalls() {
-			facts.Calls = append(facts.Calls, upgrade.Call{Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName()})
+			facts.Calls = append(facts.Calls, upgrade.Call{
+				Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName(), Word: call.GetWord(), Variable: call.GetVariable(),
+			})
 		}
 		for _, t := range reply.GetCascades() {
 			facts.Cascades = append(facts.Cascades, upgrade.Table{Schema: t.GetSchema(), Name: t.GetName()})

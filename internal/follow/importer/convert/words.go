@@ -3,34 +3,13 @@
 package convert
 
 import (
-	"strings"
-
 	"github.com/keelson-dev/mysql-operator/internal/mysql/identifier"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
-
-// reservedWords returns the words that only the cluster reserves.
-func (u upgrade) reservedWords() (words []string) {
-	for release, list := range map[[3]int]string{
-		{8, 0, 0}: `CUBE CUME_DIST DENSE_RANK EMPTY EXCEPT FIRST_VALUE FUNCTION GROUPING GROUPS JSON_TABLE LAG LAST_VALUE LEAD
-			NTH_VALUE NTILE OF OVER PERCENT_RANK RANK RECURSIVE ROW ROWS ROW_NUMBER SYSTEM WINDOW`,
-		{8, 0, 14}: "LATERAL",
-		{8, 0, 31}: "INTERSECT",
-		{8, 2, 0}:  "PARALLEL",
-		{8, 3, 0}:  "QUALIFY",
-		{8, 4, 0}:  "MANUAL TABLESAMPLE",
-		{9, 2, 0}:  "LIBRARY",
-		{9, 4, 0}:  "EXTERNAL",
-	} {
-		if u.crosses(release[0], release[1], release[2]) {
-			words = append(words, strings.Fields(list)...)
-		}
-	}
-	return words
-}
 
 // convertWords quotes the names that have become reserved, and replaces the words that MySQL 8.0 has removed.
 func (u upgrade) convertWords(l tokens) {
-	reserved := u.reservedWords()
+	reserved := version.ReservedWords(u.from, u.to)
 	for i, t := range l {
 		switch {
 		case t.blanks == "" && l.at(i-1).Is(".", "@"):
