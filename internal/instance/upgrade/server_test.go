@@ -122,9 +122,12 @@ func otherUsesAreFound(t *testing.T, server *mysqld.Server) {
 	client := rootSession(t, server)
 	ctx, stop := context.WithCancel(t.Context())
 	var running sync.WaitGroup
-	running.Go(func() { // the driver prepares, executes and closes each statement
+	running.Go(func() { // as many drivers do for each statement
 		for ctx.Err() == nil {
-			_, _ = client.ExecContext(t.Context(), "DO CRC32(CONCAT('secret', ?))", 1)
+			if statement, err := client.PrepareContext(t.Context(), "DO CRC32(CONCAT('secret', ?))"); err == nil {
+				_, _ = statement.ExecContext(t.Context(), 1)
+				_ = statement.Close() //nolint:sqlclosecheck // before the next one
+			}
 		}
 	})
 	var memory preparedUses
@@ -227,7 +230,7 @@ func TestChecksCopeWithTenThousandTables(t *testing.T) {
 	}
 	execAll(t, server, append(statements, `DROP TABLE gone`)...)
 	began := time.Now()
-	calls, err := findCalls(t.Context(), rootSession(t, server), []string{"sha2"})
+	calls, err := findCalls(t.Context(), rootSession(t, server), &wire.CallsRequest{Functions: []string{"sha2"}}, func(_, _ *uses) {})
 	searched := time.Now()
 	if got := len(calls.GetCalls()); err != nil || got < maxCalls || got > 2*maxCalls {
 		t.Errorf("findCalls() found %d: %v", got, err)

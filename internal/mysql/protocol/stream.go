@@ -49,10 +49,20 @@ type Stream struct {
 type socketReader struct {
 	net.Conn
 
-	// early is what was read ahead before TLS began.
+	// early is what was read ahead.
 	early []byte
 	// pending, if not nil, is flushed before a read that may have to wait.
 	pending *Stream
+	// ahead and behind are the buffers of a bulk transfer, or nil.
+	ahead  []byte
+	behind *bufio.Writer
+}
+
+func (r *socketReader) Write(p []byte) (int, error) {
+	if r.behind != nil {
+		return r.behind.Write(p)
+	}
+	return r.Conn.Write(p)
 }
 
 func (r *socketReader) Read(p []byte) (int, error) {
@@ -66,7 +76,19 @@ func (r *socketReader) Read(p []byte) (int, error) {
 			return 0, err
 		}
 	}
-	return r.Conn.Read(p)
+	if r.ahead == nil {
+		return r.Conn.Read(p)
+	}
+	n, err := r.Conn.Read(r.ahead)
+	copied := copy(p, r.ahead[:n])
+	r.early = r.ahead[copied:n]
+	return copied, err
+}
+
+// BeginBulk saves system calls for all that is passed to another Stream from now on. TLS would need one for each record.
+func (s *Stream) BeginBulk(to *Stream) {
+	const size = 128 << 10
+	s.socket.ahead, to.socket.behind = make([]byte, size), bufio.NewWriterSize(to.socket.Conn, size)
 }
 
 // NewStream returns a Stream without TLS. The caller closes the socket and sets its deadlines.
@@ -212,7 +234,7 @@ func (s *Stream) writePacket(size int, sequence byte, start []byte) error {
 func (s *Stream) write(data []byte) error {
 	for len(data) > 0 {
 		if s.filled == flushSize {
-			if err := s.Flush(); err != nil {
+			if err := s.release(); err != nil {
 				return err
 			}
 		}
@@ -227,6 +249,14 @@ func (s *Stream) write(data []byte) error {
 
 // Flush sends what has been written.
 func (s *Stream) Flush() error {
+	err := s.release()
+	if err == nil && s.socket.behind != nil {
+		return s.socket.behind.Flush()
+	}
+	return err
+}
+
+func (s *Stream) release() error {
 	if s.out == nil {
 		return nil
 	}

@@ -38,6 +38,7 @@ func (d Dump) Begin() error {
 	if err := errors.Join(d.Client.Pass(d.Server, d.Command, nil), d.Server.Flush()); err != nil {
 		return err
 	}
+	d.Server.BeginBulk(d.Client)
 	go func() { d.session.end(errors.Join(d.Client.Await(), io.EOF)) }()
 	return nil
 }

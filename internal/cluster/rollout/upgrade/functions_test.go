@@ -52,7 +52,7 @@ func TestFindingsNameTheirCauseAndRemedy(t *testing.T) {
 		},
 	} {
 		var got string
-		f.To = v97
+		f.To, f.Removed = v97, mycnf.Removed
 		for _, one := range Findings(f) {
 			got += one.Message
 		}
