@@ -141,10 +141,10 @@ func otherUsesAreFound(t *testing.T, server *mysqld.Server) {
 			got = append(got, strings.TrimSpace(c.GetKind()+" "+c.GetName()+" "+c.GetWord()+c.GetVariable()))
 		}
 		slices.Sort(got)
-		return got
+		return slices.DeleteFunc(got, func(c string) bool { return strings.Contains(c, "`CRC32`") }) // only 9.7 has such digests
 	}
 	want := []string{
-		"column cars.engines ENGINES", "prepared statement DO CRC32(CONCAT(?, ?))", "procedure bare ENGINES", "procedure takes ENGINES",
+		"column cars.engines ENGINES", "prepared statement DO CRC32(CONCAT(...))", "procedure bare ENGINES", "procedure takes ENGINES",
 		"query DO ( SELECT ENGINES FROM `cars` WHERE `id` = ? ) ENGINES", "query EXPLAIN FORMAT = JSON SELECT ? explain_json_format_version",
 		"query EXPLAIN SELECT ? explain_format", "table Engines ENGINES", "table loose restrict_fk_on_non_standard_key",
 	}
