@@ -16,7 +16,17 @@ type MySQLStatus struct {
 	// +optional
 	Image string `json:"image,omitempty"`
 
-	// upgradeTime is when the series last changed. Earlier backups can be restored only on the earlier series.
+	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier series.
 	// +optional
 	UpgradeTime *metav1.Time `json:"upgradeTime,omitempty"`
+
+	// previousVersion is the version before upgradeTime.
+	// +kubebuilder:validation:MaxLength=32
+	// +optional
+	PreviousVersion string `json:"previousVersion,omitempty"`
+
+	// previousImage is the image before upgradeTime.
+	// +kubebuilder:validation:MaxLength=1024
+	// +optional
+	PreviousImage string `json:"previousImage,omitempty"`
 }

@@ -216,8 +216,16 @@ func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
 	readReplicaIs(t, c, isServing)
 	uuid := mustLocal(t, c.Namespace, name, "SELECT @@server_uuid")
 
+	// The binlog of 8.4 lacks the cascaded delete, which the copy of a table restore must repeat on 9.7.
+	a.write(t, `CREATE TABLE shelves (id INT PRIMARY KEY); INSERT INTO shelves VALUES (1), (2);
+		CREATE TABLE books (id INT PRIMARY KEY, library INT, FOREIGN KEY (library) REFERENCES shelves (id) ON DELETE CASCADE);
+		INSERT INTO books VALUES (1, 1), (2, 2), (3, 2); DELETE FROM shelves WHERE id = 1`)
+	earlier := serverTime(t, a)
+	a.write(t, "DELETE FROM books WHERE id = 2")
+
 	begun := time.Now()
 	must(t, patchVersion(t, c.DeepCopy(), "9.7.4"))
+	acceptFindings(t, c, "column app.books.library")
 	c = runsVersion(t, c, "9.7.4", 0)
 	readReplicaReturns(t, c, "SELECT LEFT(@@version, 5), @@server_uuid", "9.7.4\t"+uuid)
 	list, err := pods(t.Context(), c)
@@ -227,6 +235,14 @@ func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
 	}
 
 	isBackedUpAround(t, c, begun)
+	books := mysqlv1.RestoreObject{Database: "app", Table: "books", AsTable: "earlier"}
+	finishes(t, beginTableRestore(t, c, earlier, books), mysqlv1.OperationCompleted, "1 table with 2 rows")
+	a.expect(t, "SELECT GROUP_CONCAT(id ORDER BY id) FROM earlier", "2,3")
+	_, err = install(t, c).run(t, "restore", "--time", earlier, "--to", "earlier")
+	must(t, err)
+	if got := mustLocal(t, c.Namespace, "earlier-0", "SELECT LEFT(@@version, 5), COUNT(*) FROM app.books"); got != "8.4.2\t2" {
+		t.Errorf("the copy has the version and rows %q", got)
+	}
 	undoDrop(t, c, a)
 	readReplicaReturns(t, c, "SELECT COUNT(*) FROM app.t", "2")
 }

@@ -149,8 +149,14 @@ func (r Runner) checkCompatible(ctx context.Context, base plan.Manifest) error {
 	if err != nil {
 		return err
 	}
-	if err := checkSeries(base, own); err != nil {
+	stored, _ := version.ParseMySQL(base.MySQLVersion) // checkSeries reports the error
+	switch err := checkSeries(base, own); {
+	case err == nil:
+	case r.Task.Kind != task.KindTables || !own.Upgrades(stored):
 		return task.Permanent(err)
+	case base.Method != plan.Physical:
+		// Only rows leave the copy of a table restore, so mysqld may upgrade it. That needs files that were shut down cleanly.
+		return blameIfPermanent(base, task.Permanent(err))
 	}
 	return r.checkSettings(base)
 }

@@ -116,9 +116,9 @@ func mysqlStatus(s *scope) *mysqlv1.MySQLStatus {
 		}
 	}
 	if before, known := validation.DataVersion(s.cluster); known {
-		out.UpgradeTime = stored.UpgradeTime
+		out.UpgradeTime, out.PreviousVersion, out.PreviousImage = stored.UpgradeTime, stored.PreviousVersion, stored.PreviousImage
 		if before.Series() != data.Series() {
-			out.UpgradeTime = spec.Time(s.now)
+			out.UpgradeTime, out.PreviousVersion, out.PreviousImage = spec.Time(s.now), stored.Version, stored.Image
 		}
 	}
 	return out
@@ -129,7 +129,9 @@ func mysqlStatusConfiguration(status *mysqlv1.MySQLStatus) *mysqlv1ac.MySQLStatu
 		return nil
 	}
 	out := mysqlv1ac.MySQLStatus().WithVersion(status.Version).WithImage(status.Image)
-	out.UpgradeTime = status.UpgradeTime
+	if out.UpgradeTime = status.UpgradeTime; status.PreviousVersion != "" {
+		out.WithPreviousVersion(status.PreviousVersion).WithPreviousImage(status.PreviousImage)
+	}
 	return out
 }
 

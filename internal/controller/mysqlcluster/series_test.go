@@ -148,8 +148,8 @@ func TestUpgradeWaitsForPreflightAndSwitchesOverOnce(t *testing.T) {
 	e.sim.blockers = &wire.PreflightReply{}
 	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
 	e.mustRun("9.7.4", epoch+1)
-	if e.get().Status.MySQL.UpgradeTime == nil {
-		t.Error("the time of the upgrade is not recorded")
+	if got := e.get().Status.MySQL; got.UpgradeTime == nil || got.PreviousVersion != "8.4.2" {
+		t.Errorf("the upgrade is recorded as %+v", got)
 	}
 }
 

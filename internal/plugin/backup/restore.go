@@ -39,7 +39,8 @@ still exists another name with --as.
 
 Otherwise the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
 and then every instance is restarted. With --to, a new cluster is created and the source is not changed. The new
-cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy.
+cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy. For a time or a backup from
+before the last upgrade to another MySQL series, it gets the earlier version.
 
 --backup alone restores the end of that backup. With --time, --gtid or --before-gtid it selects the backup to start
 from. Interrupting the command does not stop the restore.
