@@ -5095,9 +5095,17 @@ spec:
                       use it, because the spec may request another version.
                     maxLength: 1024
                     type: string
+                  previousImage:
+                    description: previousImage is the image before upgradeTime.
+                    maxLength: 1024
+                    type: string
+                  previousVersion:
+                    description: previousVersion is the version before upgradeTime.
+                    maxLength: 32
+                    type: string
                   upgradeTime:
-                    description: upgradeTime is when the series last changed. Earlier
-                      backups can be restored only on the earlier series.
+                    description: upgradeTime is when the series last changed. A cluster
+                      can be restored from earlier backups only on the earlier series.
                     format: date-time
                     type: string
                   version:
@@ -5700,7 +5708,7 @@ spec:
                     type: string
                   warning:
                     description: warning is what the checks of revision found that
-                      does not hold the update, but may break applications.
+                      may break applications, one finding on each line.
                     maxLength: 2048
                     type: string
                 type: object

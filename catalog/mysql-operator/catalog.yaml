@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4063a37cddc52f73ef2d202dabe96209a1f26ce9f8edce9c6be0615bcc5b26c5
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:236a5de609ebaa1ad54b01349541a85eeb988e162e3d92603f709d60e9f358b9
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4063a37cddc52f73ef2d202dabe96209a1f26ce9f8edce9c6be0615bcc5b26c5
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:236a5de609ebaa1ad54b01349541a85eeb988e162e3d92603f709d60e9f358b9
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -1619,6 +1619,12 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: image
       type:
         scalar: string
+    - name: previousImage
+      type:
+        scalar: string
+    - name: previousVersion
+      type:
+        scalar: string
     - name: upgradeTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time

@@ -17,8 +17,12 @@ type MySQLStatusApplyConfiguration struct {
 	Version *string `json:"version,omitempty"`
 	// image is its container image. Backups and restores use it, because the spec may request another version.
 	Image *string `json:"image,omitempty"`
-	// upgradeTime is when the series last changed. Earlier backups can be restored only on the earlier series.
+	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier series.
 	UpgradeTime *metav1.Time `json:"upgradeTime,omitempty"`
+	// previousVersion is the version before upgradeTime.
+	PreviousVersion *string `json:"previousVersion,omitempty"`
+	// previousImage is the image before upgradeTime.
+	PreviousImage *string `json:"previousImage,omitempty"`
 }
 
 // MySQLStatusApplyConfiguration constructs a declarative configuration of the MySQLStatus type for use with
@@ -48,5 +52,21 @@ func (b *MySQLStatusApplyConfiguration) WithImage(value string) *MySQLStatusAppl
 // If called multiple times, the UpgradeTime field is set to the value of the last call.
 func (b *MySQLStatusApplyConfiguration) WithUpgradeTime(value metav1.Time) *MySQLStatusApplyConfiguration {
 	b.UpgradeTime = &value
+	return b
+}
+
+// WithPreviousVersion sets the PreviousVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreviousVersion field is set to the value of the last call.
+func (b *MySQLStatusApplyConfiguration) WithPreviousVersion(value string) *MySQLStatusApplyConfiguration {
+	b.PreviousVersion = &value
+	return b
+}
+
+// WithPreviousImage sets the PreviousImage field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the PreviousImage field is set to the value of the last call.
+func (b *MySQLStatusApplyConfiguration) WithPreviousImage(value string) *MySQLStatusApplyConfiguration {
+	b.PreviousImage = &value
 	return b
 }

@@ -23,7 +23,7 @@ type RolloutStatusApplyConfiguration struct {
 	FailedRevision *string `json:"failedRevision,omitempty"`
 	// failure is the cause of the rollback.
 	Failure *string `json:"failure,omitempty"`
-	// warning is what the checks of revision found that does not hold the update, but may break applications.
+	// warning is what the checks of revision found that may break applications, one finding on each line.
 	Warning *string `json:"warning,omitempty"`
 	// adoptedRevision is not used.
 	AdoptedRevision *string `json:"adoptedRevision,omitempty"`
