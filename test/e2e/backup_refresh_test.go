@@ -43,7 +43,7 @@ func TestBackupRefreshesAStagingCopy(t *testing.T) {
 		}
 		if round == 0 { // the second round must accept the same passwords
 			user := &mysqlv1.MySQLUser{Namespace: staging.Namespace, Name: "shop-api"}
-			awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+			awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 			own["shop-api"] = secretValue(t, staging.Namespace, user.Status.SecretName, naming.KeyAppPassword)
 			own["app"] = secretValue(t, staging.Namespace, naming.SecretApp(staging.Name), naming.KeyAppPassword)
 			tester = application(t, staging)
@@ -95,7 +95,7 @@ func passwordsOfProduction(t *testing.T, c *mysqlv1.MySQLCluster) map[string]str
 		user.Spec.MySQLClusterRef.Name = c.Name
 		user.Spec.Grants = []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT"}, Database: "app"}}
 		must(t, env.Create(t.Context(), user))
-		awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+		awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 		passwords[name] = secretValue(t, c.Namespace, user.Status.SecretName, naming.KeyAppPassword)
 	}
 	for user, password := range passwords {

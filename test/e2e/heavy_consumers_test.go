@@ -110,7 +110,7 @@ func declareConsumer(t *testing.T, c *mysqlv1.MySQLCluster, name string) (passwo
 	user.Spec.MySQLClusterRef.Name = c.Name
 	user.Spec.Grants = []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT", "REPLICATION SLAVE", "REPLICATION CLIENT"}}}
 	must(t, env.Create(t.Context(), user))
-	awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 	must(t, env.Get(t.Context(), client.ObjectKeyFromObject(user), secret))
 	return string(secret.Data["password"])
 }

@@ -31,7 +31,7 @@ func TestInitialSQLRunsBeforeReady(t *testing.T) {
 		"2.sql": "INSERT INTO t VALUES (42);",
 	}}))
 	ready(t, c, 2*time.Minute)
-	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, database, &database.Status.SQLObjectStatus)
 	if got := mustLocal(t, c.Namespace, c.Name+"-0", "SELECT id FROM app.v JOIN shop.v USING (id)"); got != "42" {
 		t.Errorf("the databases have %q, want 42", got)
 	}

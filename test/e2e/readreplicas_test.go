@@ -218,10 +218,10 @@ func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
 
 	// The binlog of 8.4 lacks the cascaded delete, which the copy of a table restore must repeat on 9.7.
 	a.write(t, `CREATE TABLE shelves (id INT PRIMARY KEY); INSERT INTO shelves VALUES (1), (2);
-		CREATE TABLE books (id INT PRIMARY KEY, library INT, FOREIGN KEY (library) REFERENCES shelves (id) ON DELETE CASCADE);
+		CREATE TABLE books (id INT PRIMARY KEY, shelf INT, FOREIGN KEY (shelf) REFERENCES shelves (id) ON DELETE CASCADE);
 		INSERT INTO books VALUES (1, 1), (2, 2), (3, 2); DELETE FROM shelves WHERE id = 1`)
 	earlier := serverTime(t, a)
-	a.write(t, "DELETE FROM books WHERE id = 2")
+	a.write(t, "DELETE FROM books WHERE id = 2; ALTER TABLE books ADD library INT")
 
 	begun := time.Now()
 	must(t, patchVersion(t, c.DeepCopy(), "9.7.4"))

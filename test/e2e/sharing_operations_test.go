@@ -57,7 +57,7 @@ func awaitTenants(t *testing.T, namespaces []*corev1.Namespace) {
 	began := time.Now()
 	for _, ns := range namespaces {
 		database := &mysqlv1.MySQLDatabase{Namespace: ns.Name, Name: "data"}
-		awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+		awaitSQLObject(t, database, &database.Status.SQLObjectStatus)
 		eventually(t, time.Minute, func() error {
 			users := &mysqlv1.MySQLUserList{}
 			err := env.List(t.Context(), users, client.InNamespace(ns.Name))

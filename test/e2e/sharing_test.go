@@ -46,7 +46,7 @@ func givenARemoteUser(t *testing.T, c *mysqlv1.MySQLCluster, ns, name string, gr
 			Spec: mysqlv1.MySQLDatabaseSpec{MySQLClusterRef: user.Spec.MySQLClusterRef, Name: grant.Database},
 		}))
 	}
-	awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 	pod, err := env.Run(t.Context(), env.Application(ns, name, name))
 	must(t, err)
 	r := remote{app{Container: pod, cluster: c.Name}, user}

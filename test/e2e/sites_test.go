@@ -80,7 +80,7 @@ func TestCoreSiteSwitchover(t *testing.T) {
 	}
 	expectNoWriteEndpoints(t, p.east.c)
 	p.east.answers(t, "SELECT COUNT(*), @@event_scheduler, @@super_read_only FROM app.ticks", "2\tOFF\t1")
-	awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 	pod, err := env.Run(t.Context(), env.Application(user.Namespace, user.Name, user.Status.SecretName))
 	must(t, err)
 	app{Container: pod, cluster: p.west.c.Name}.expect(t, "SELECT CURRENT_USER()", "reports@%")

@@ -42,8 +42,8 @@ func givenAUser(t *testing.T, c *mysqlv1.MySQLCluster) tenant {
 		},
 	}
 	must(t, errors.Join(env.Create(t.Context(), database), env.Create(t.Context(), user)))
-	awaitSQLObject(t, database, &database.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
-	awaitSQLObject(t, user, &user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, database, &database.Status.SQLObjectStatus)
+	awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 	pod, err := env.Run(t.Context(), env.Application(c.Namespace, "shop-api", user.Status.SecretName))
 	must(t, err)
 	a := app{Container: pod, cluster: c.Name}
@@ -51,16 +51,16 @@ func givenAUser(t *testing.T, c *mysqlv1.MySQLCluster) tenant {
 	return tenant{a, database, user}
 }
 
-// awaitSQLObject waits for a reason of the Ready condition. status points into object.
-func awaitSQLObject(t *testing.T, object client.Object, status *mysqlv1.SQLObjectStatus, reason mysqlv1.Reason) {
+// awaitSQLObject waits until an object is applied. status points into object.
+func awaitSQLObject(t *testing.T, object client.Object, status *mysqlv1.SQLObjectStatus) {
 	t.Helper()
 	eventually(t, 3*time.Minute, func() error {
 		if err := env.Get(t.Context(), client.ObjectKeyFromObject(object), object); err != nil {
 			return err
 		}
 		c := meta.FindStatusCondition(status.Conditions, string(mysqlv1.ConditionReady))
-		if c == nil || c.Reason != string(reason) || c.ObservedGeneration != object.GetGeneration() {
-			return fmt.Errorf("%s has the condition %+v, want reason %s", object.GetName(), c, reason)
+		if c == nil || c.Reason != string(mysqlv1.ReasonApplied) || c.ObservedGeneration != object.GetGeneration() {
+			return fmt.Errorf("%s has the condition %+v", object.GetName(), c)
 		}
 		return nil
 	})
@@ -137,7 +137,7 @@ func TestUserPasswordChangeDriftAndFailover(t *testing.T) {
 		return err
 	})
 	shop.isServed(t)
-	awaitSQLObject(t, shop.user, &shop.user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, shop.user, &shop.user.Status.SQLObjectStatus)
 	if status := shop.user.Status; !strings.Contains(status.LastDrift, "REVOKE PROCESS") || status.OldPasswordExpiryTime == nil {
 		t.Errorf("the status lacks the drift or the old password: %+v", status)
 	}
@@ -173,7 +173,7 @@ func TestUserConvergesAfterRestore(t *testing.T) {
 		Namespace: c.Namespace, Name: "leaver", Spec: mysqlv1.MySQLUserSpec{MySQLClusterRef: shop.user.Spec.MySQLClusterRef},
 	}
 	must(t, env.Create(t.Context(), leaver))
-	awaitSQLObject(t, leaver, &leaver.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, leaver, &leaver.Status.SQLObjectStatus)
 	before := serverTime(t, shop.app)
 	deleteSQLObject(t, leaver)
 	source := &corev1.Secret{Namespace: c.Namespace, Name: naming.SecretGeneratedPassword(shop.user.Name)}
@@ -186,7 +186,7 @@ func TestUserConvergesAfterRestore(t *testing.T) {
 	eventually(t, time.Minute, logsIn)
 	finishes(t, beginRestore(t, c, &mysqlv1.RecoveryTarget{Time: before}), mysqlv1.OperationCompleted, "")
 	eventually(t, time.Minute, logsIn)
-	awaitSQLObject(t, shop.user, &shop.user.Status.SQLObjectStatus, mysqlv1.ReasonApplied)
+	awaitSQLObject(t, shop.user, &shop.user.Status.SQLObjectStatus)
 	if got := shop.user.Status.LastDrift; got != "reset the password" {
 		t.Errorf("the last drift is %q", got)
 	}

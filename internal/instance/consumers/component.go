@@ -118,7 +118,7 @@ func (s *service) Run(ctx context.Context, env component.Env) error {
 
 // recoverPanic must be deferred in each goroutine, because a panic would stop mysqld too.
 func (s *service) recoverPanic() {
-	if r := recover(); r != nil { //nolint:revive // it is deferred
+	if r := recover(); r != nil {
 		s.fail(fmt.Errorf("panic: %v", r))
 	}
 }

@@ -58,7 +58,11 @@ func (d *dump) resume(ctx context.Context) error {
 	}
 	r := resumption{dump: d, events: d.Client.Events(writeTimeout)}
 	r.out = binlog.NewPlainSender(r.events, resumeFile, checksum != "NONE")
-	if err := r.run(ctx, wantsHeartbeats == "1"); err != nil {
+	beat := r.out.Heartbeat
+	if wantsHeartbeats != "1" {
+		beat = func() error { r.out.Flush(); return nil }
+	}
+	if err := r.run(ctx, beat); err != nil {
 		return r.explain(err)
 	}
 	// The client now expects a checksum on mysqld's first event too.
@@ -101,15 +105,11 @@ func (d *dump) chooseSupplier(ctx context.Context, missing gtid.Set) (string, er
 }
 
 // run also keeps the session in mysqld alive, and ends with it.
-func (r resumption) run(ctx context.Context, wantsHeartbeats bool) error {
+func (r resumption) run(ctx context.Context, beat func() error) error {
 	var beating sync.WaitGroup
 	defer beating.Wait()
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
-	beat := r.out.Heartbeat
-	if !wantsHeartbeats {
-		beat = func() error { r.out.Flush(); return nil }
-	}
 	beating.Go(func() {
 		defer r.primary.recoverPanic()
 		for backoff.Sleep(ctx, heartbeatInterval) {

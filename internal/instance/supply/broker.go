@@ -140,7 +140,7 @@ func (b *Broker) Open(ctx context.Context, name string, wanted gtid.Set) (*Deliv
 	d, err := b.demand(ctx, name, new(wanted.String()))
 	if err == nil {
 		stop := context.AfterFunc(ctx, d.Close)
-		context.AfterFunc(d.ended, func() { stop() })
+		context.AfterFunc(d.ended, func() { stop() }) //nolint:contextcheck // that of the call
 	}
 	return d, err
 }

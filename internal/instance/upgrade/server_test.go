@@ -124,8 +124,8 @@ func otherUsesAreFound(t *testing.T, server *mysqld.Server) {
 	var running sync.WaitGroup
 	running.Go(func() { // as many drivers do for each statement
 		for ctx.Err() == nil {
-			if statement, err := client.PrepareContext(t.Context(), "DO CRC32(CONCAT('secret', ?))"); err == nil {
-				_, _ = statement.ExecContext(t.Context(), 1)
+			if statement, err := client.PrepareContext(context.WithoutCancel(ctx), "DO CRC32(CONCAT('secret', ?))"); err == nil {
+				_, _ = statement.ExecContext(context.WithoutCancel(ctx), 1)
 				_ = statement.Close() //nolint:sqlclosecheck // before the next one
 			}
 		}

@@ -92,6 +92,10 @@ func (s *fileScan) scan(path string) error {
 	default:
 		return fmt.Errorf("%w: wrong magic number", ErrDamaged)
 	}
+	return s.events(r)
+}
+
+func (s *fileScan) events(r *reader) error {
 	for r.left > 0 {
 		more, err := s.event(r)
 		if err != nil {

@@ -4,7 +4,7 @@ package binlog
 
 import (
 	"cmp"
-	"sort"
+	"slices"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 )
@@ -33,14 +33,17 @@ func readHeader(path string) (header, error) {
 // begin a dump at a later file.
 func FilesAfter(index string, set gtid.Set) (paths []string, isEarlier bool, err error) {
 	paths, err = Files(index)
-	at := func(i int) header {
-		h, failed := readHeader(paths[i])
+	read := func(path string) header {
+		h, failed := readHeader(path)
 		err = cmp.Or(err, failed)
 		return h
 	}
-	chosen := sort.Search(len(paths), func(i int) bool { return !set.Contains(at(i).previous) }) - 1
+	chosen, _ := slices.BinarySearchFunc(paths, set, func(path string, set gtid.Set) int {
+		return map[bool]int{true: -1, false: 1}[set.Contains(read(path).previous)]
+	})
+	chosen--
 	for start := chosen; start >= 0; start-- {
-		if first := at(start).first; start == 0 || !first.IsEmpty() && (start < chosen || set.Contains(first)) {
+		if first := read(paths[start]).first; start == 0 || !first.IsEmpty() && (start < chosen || set.Contains(first)) {
 			return paths[start:], start < chosen, err
 		}
 	}
