@@ -16,7 +16,8 @@ type MySQLStatus struct {
 	// +optional
 	Image string `json:"image,omitempty"`
 
-	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier series.
+	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier
+	// series.
 	// +optional
 	UpgradeTime *metav1.Time `json:"upgradeTime,omitempty"`
 

@@ -155,7 +155,8 @@ func (r Runner) checkCompatible(ctx context.Context, base plan.Manifest) error {
 	case r.Task.Kind != task.KindTables || !own.Upgrades(stored):
 		return task.Permanent(err)
 	case base.Method != plan.Physical:
-		// Only rows leave the copy of a table restore, so mysqld may upgrade it. That needs files that were shut down cleanly.
+		// Only rows leave the copy of a table restore, so mysqld may upgrade it. That needs files that were shut down
+		// cleanly.
 		return blameIfPermanent(base, task.Permanent(err))
 	}
 	return r.checkSettings(base)

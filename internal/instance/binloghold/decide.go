@@ -103,8 +103,8 @@ func decide(f facts) (purge []victim) {
 	return purge
 }
 
-// overdue returns the consumers that lack the oldest file, if that is due to be purged, or will be after marginPercent of
-// the volume have been written. The hold itself may have no room to give them time.
+// overdue returns the consumers that lack the oldest file, if that is due to be purged, or will be after marginPercent
+// of the volume have been written. The hold itself may have no room to give them time.
 func overdue(f facts) []string {
 	margin := f.sizeBytes / 100 * marginPercent
 	total := sizeOf(f.files) + margin

@@ -60,7 +60,8 @@ func (p *primary) refuseDiscarded(ctx context.Context, d relay.Dump, held gtid.S
 	}
 }
 
-// discarded takes the UUID of a client that is a replica. That may have its own transactions, and those of other sources.
+// discarded takes the UUID of a client that is a replica. That may have its own transactions, and those of other
+// sources.
 func discarded(held, executed gtid.Set, replica string) gtid.Set {
 	if replica == "" {
 		return held.Subtract(executed)

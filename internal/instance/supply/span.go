@@ -38,7 +38,8 @@ func (s Spans) Next(wanted gtid.Set) (string, bool) {
 	return "", false
 }
 
-// begins leaves the order to the archive, which may lack transactions in the middle, and reads only what continues a set.
+// begins leaves the order to the archive, which may lack transactions in the middle, and reads only what continues a
+// set.
 func (s Span) begins(name string, wanted gtid.Set) bool {
 	return (name == Archive || wanted.Intersect(s.Lacked).IsEmpty()) && !wanted.Intersect(s.End.Subtract(s.Lacked)).IsEmpty()
 }

@@ -179,7 +179,8 @@ func RedirectDump(request []byte, file string, set []byte) []byte {
 	return appendDumpStart(bytes.Clone(request[:nameSizeAt]), file, set)
 }
 
-// DumpNamesFile reports whether a valid COM_BINLOG_DUMP_GTID does. Some clients send a name of NUL bytes instead of none.
+// DumpNamesFile reports whether a valid COM_BINLOG_DUMP_GTID does. Some clients send a name of NUL bytes instead of
+// none.
 func DumpNamesFile(request []byte) bool {
 	return binary.LittleEndian.Uint32(request[nameSizeAt:]) > 0 && request[nameSizeAt+4] != 0
 }

@@ -85,7 +85,8 @@ func (r *socketReader) Read(p []byte) (int, error) {
 	return copied, err
 }
 
-// BeginBulk saves system calls for all that is passed to another Stream from now on. TLS would need one for each record.
+// BeginBulk saves system calls for all that is passed to another Stream from now on. TLS would need one for each
+// record.
 func (s *Stream) BeginBulk(to *Stream) {
 	const size = 128 << 10
 	s.socket.ahead, to.socket.behind = make([]byte, size), bufio.NewWriterSize(to.socket.Conn, size)
