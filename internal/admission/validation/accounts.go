@@ -44,12 +44,20 @@ func UserExpiry(user *mysqlv1.MySQLUser) (time.Time, *field.Error) {
 	return at, nil
 }
 
-// UserWarnings points out a grant that reads everything, which may be a grant whose database was forgotten.
-func UserWarnings(user *mysqlv1.MySQLUser) []string {
-	if (grants.Server{}).Gives(tenancy.Grants(user.Spec.Grants), grants.Privilege{Name: "SELECT"}) {
-		return []string{"spec.grants: SELECT without database or databasePattern can read every database, including the password hashes in mysql"}
+// UserWarnings points out a grant that reads everything, which may be a grant whose database was forgotten, and a host
+// that may lock a binlog consumer out.
+func UserWarnings(user *mysqlv1.MySQLUser) (warnings []string) {
+	has := func(name string) bool {
+		return grants.Server{}.Gives(tenancy.Grants(user.Spec.Grants), grants.Privilege{Name: name})
 	}
-	return nil
+	if has("SELECT") {
+		warnings = append(warnings, "spec.grants: SELECT without database or databasePattern can read every database, including the password hashes in mysql")
+	}
+	if has(grants.ReplicationSlave) && cmp.Or(user.Spec.Host, "%") != "%" {
+		warnings = append(warnings, "spec.host: a binlog consumer can log in only if this admits the instances' pods too; "+
+			"otherwise recreate the MySQLUser without it, and use a NetworkPolicy")
+	}
+	return warnings
 }
 
 func validateGrants(list []mysqlv1.Grant, path *field.Path) (errs field.ErrorList) {

@@ -65,3 +65,12 @@ func TestValidateUserNamesTheRemedy(t *testing.T) {
 		}
 	}
 }
+
+func TestBinlogConsumerWithAHostCausesAWarning(t *testing.T) {
+	for host, want := range map[string]int{"": 0, "%": 0, "10.1.%": 1} {
+		user := &mysqlv1.MySQLUser{Spec: mysqlv1.MySQLUserSpec{Host: host, Grants: []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"replication slave"}}}}}
+		if got := validation.UserWarnings(user); len(got) != want {
+			t.Errorf("host %q has the warnings %q", host, got)
+		}
+	}
+}
