@@ -5104,8 +5104,9 @@ spec:
                     maxLength: 32
                     type: string
                   upgradeTime:
-                    description: upgradeTime is when the series last changed. A cluster
-                      can be restored from earlier backups only on the earlier series.
+                    description: |-
+                      upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier
+                      series.
                     format: date-time
                     type: string
                   version:

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:236a5de609ebaa1ad54b01349541a85eeb988e162e3d92603f709d60e9f358b9
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:20b6d18116dc931b82904537e7ef532f761abc8d883e2695f141abec021db2d7
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:236a5de609ebaa1ad54b01349541a85eeb988e162e3d92603f709d60e9f358b9
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:20b6d18116dc931b82904537e7ef532f761abc8d883e2695f141abec021db2d7
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -17,7 +17,8 @@ type MySQLStatusApplyConfiguration struct {
 	Version *string `json:"version,omitempty"`
 	// image is its container image. Backups and restores use it, because the spec may request another version.
 	Image *string `json:"image,omitempty"`
-	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier series.
+	// upgradeTime is when the series last changed. A cluster can be restored from earlier backups only on the earlier
+	// series.
 	UpgradeTime *metav1.Time `json:"upgradeTime,omitempty"`
 	// previousVersion is the version before upgradeTime.
 	PreviousVersion *string `json:"previousVersion,omitempty"`
