@@ -219,6 +219,7 @@ func (e *env) acceptFindings() {
 func TestFindingStopsTheUpgradeUntilExactlyItIsAccepted(t *testing.T) {
 	t.Parallel()
 	e := clusterOf84(t, 3)
+	epoch := e.get().Status.HA.Epoch
 	e.sim.calls = []*wire.Call{{Kind: "query", Name: "SELECT MD5(?)"}}
 	e.edit(setVersion("9.7.4"))
 	e.acceptFindings()
@@ -230,8 +231,8 @@ func TestFindingStopsTheUpgradeUntilExactlyItIsAccepted(t *testing.T) {
 	}
 	e.sim.calls = append(e.sim.calls, &wire.Call{Kind: "prepared statement", Name: "DO SHA1(?)"})
 	e.clock.SetTime(e.clock.Now().Add(10 * time.Second)) // the answers expire
-	e.mustSettle()
-	e.mustUpdate(mysqlv1.RolloutComplete, "c-2", "c-1", "c-0")
+	e.updateUntil(func(r *mysqlv1.RolloutStatus) bool { return r.Phase == mysqlv1.RolloutComplete })
+	e.mustRun("9.7.4", epoch+1)
 }
 
 func TestUpgradeWithRemovedFunctionNeedsTheComponentAndEveryTable(t *testing.T) {
