@@ -45,8 +45,8 @@ func (w *world) testWideGrants(t *testing.T, g *gomega.WithT) {
 		},
 		"debezium": {
 			debeziumGrants,
-			[]string{"FLUSH TABLES WITH READ LOCK", "SHOW BINARY LOGS", "SHOW BINLOG EVENTS LIMIT 1", "TABLE tenantry.t"},
-			[]string{"RESET REPLICA", "FLUSH LOGS", "SET sql_log_bin = 0", "SET GLOBAL read_only = 0"},
+			[]string{"FLUSH TABLES WITH READ LOCK", "SHOW BINARY LOGS", "TABLE tenantry.t"},
+			[]string{"SHOW BINLOG EVENTS LIMIT 1", "RESET REPLICA", "FLUSH LOGS", "SET sql_log_bin = 0", "SET GLOBAL read_only = 0"},
 		},
 	} {
 		user := w.user(t, name, test.spec)
