@@ -102,8 +102,8 @@ func capacity() map[string][]scenario {
 		"MySQLBinlogConsumerIsBehind": {
 			{"it is a little behind", "20m", series(lagOfConsumer + "120x20"), nil},
 			{"a file is held although it keeps up", "20m", series(lagOfConsumer+"0x20", overdueConsumer+"1x20"), nil},
-			{"a file was due", "20m", series(lagOfConsumer+"120x20", overdueConsumer+"_x14 1 stale"), &firing{ofConsumer, "2m"}},
-			{"it has stopped", "20m", series(lagOfConsumer + "7200x20"), &firing{ofConsumer, "2h"}},
+			{"a file was due", "20m", series(lagOfConsumer+"120x20", overdueConsumer+"_x14 1 stale"), &firing{ofConsumer, "2m 0s"}},
+			{"it has stopped", "20m", series(lagOfConsumer + "7200x20"), &firing{ofConsumer, "2h 0m 0s"}},
 		},
 		"MySQLBinlogConsumerIsUnsafe": {
 			{"a binlog was read briefly", "20m", series(`mysql_instance_direct_binlog_dumps{POD0,user="cdc"} _x17 1x3`), nil},
