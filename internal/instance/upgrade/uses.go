@@ -127,7 +127,7 @@ func (s *search) findWords(ctx context.Context, conn *sql.Conn) error {
 	return nil
 }
 
-// dependentsQuery finds what depends on a default that has changed. An administrator's occasional EXPLAIN does not count.
+// dependentsQuery finds what depends on a default that has changed. An occasional EXPLAIN does not count.
 const dependentsQuery = `WITH
 	k AS (SELECT TABLE_SCHEMA s, TABLE_NAME t, REFERENCED_TABLE_SCHEMA ps, REFERENCED_TABLE_NAME pt,
 			CAST(GROUP_CONCAT(LOWER(REFERENCED_COLUMN_NAME) ORDER BY ORDINAL_POSITION) AS BINARY) c
