@@ -22,8 +22,7 @@ func DataDiscarded(instance, from, to string) Event {
 		instance, from, to)
 }
 
-// PreflightWarning is recorded when a check of a change finds something that may break applications, but does not hold
-// the update.
+// PreflightWarning is recorded when a check of a change finds something that may break applications.
 func PreflightWarning(finding string) Event {
 	return warning(ReasonPreflightWarning, "Update", "Check your applications: %s", finding)
 }
