@@ -89,6 +89,9 @@ type round struct {
 	held lock
 }
 
+// isCoarse is false for a replica that has not been read.
+func (r round) isCoarse(replica int) bool { return replica < len(r.theirs) && r.theirs[replica].Coarse }
+
 // attempt reads on the primary and on replicas at once. h may be nil. An error is the primary's.
 func (c *comparison) attempt(ctx context.Context, r request, replicas []reader, h *held) (out round, _ error) {
 	if h != nil {

@@ -53,6 +53,8 @@ type record struct {
 	Flawed time.Time `json:"flawed,omitzero"`
 	// Request is the last one that has included it.
 	Request string `json:"request,omitempty"`
+	// Coarse is true if its last step has compared only the outline of a definition.
+	Coarse bool `json:"coarse,omitempty"`
 	// Repaired is true from the replacement of data that differed until a pass leaves no finding.
 	Repaired bool      `json:"repaired,omitempty"`
 	Findings []finding `json:"findings,omitempty"`
@@ -258,7 +260,12 @@ func (r *record) rebaseFindings(primary *record, now time.Time) {
 func (l *ledger) mayWitness(witness, against *record, f finding) bool {
 	underThisPrimary := !against.Clean.Before(l.Term) || against.Since.After(l.Term)
 	return witness != against && witness.Name != naming.StandbySite && against.Name != naming.StandbySite &&
-		!witness.differs() && !witness.Since.After(f.Found) && (underThisPrimary || !witness.Since.After(against.Clean))
+		witness.reveals(f) && !witness.differs() && !witness.Since.After(f.Found) && (underThisPrimary || !witness.Since.After(against.Clean))
+}
+
+// reveals reports whether the comparison of a replica would show a difference of this kind.
+func (r *record) reveals(f finding) bool {
+	return !r.Coarse || f.Verdict.Kind != definedDiffer && f.Object.Kind != content.KindAccount
 }
 
 // obstacle returns why a replica that differs may not be repaired unasked, or "".

@@ -21,6 +21,9 @@ const (
 type reading struct {
 	// Definition is empty if the object does not exist.
 	Definition string `json:"definition,omitempty"`
+	// Outline is compared instead if Coarse is true, which means that a replica runs the series before the primary's.
+	Outline string `json:"outline,omitempty"`
+	Coarse  bool   `json:"coarse,omitempty"`
 	// Key is empty unless it has rows to compare. Sums are missing unless it is the Key of the request.
 	Key  string            `json:"key,omitempty"`
 	Sums []tables.Checksum `json:"sums,omitempty"`
@@ -84,7 +87,7 @@ func (l lock) covers(part int) bool { return l == tableLock || l == spanLock && 
 func (s *search) absorb(own, theirs reading, held lock) kind {
 	s.attempts++
 	exact := own.Exact && theirs.Exact
-	if own.Definition == theirs.Definition {
+	if sameDefinition(own, theirs) {
 		s.definition = false
 	} else if exact || held == definitionLock {
 		return definitionKind(own, theirs)
@@ -98,6 +101,13 @@ func (s *search) absorb(own, theirs reading, held lock) kind {
 		return unsettled
 	}
 	return equal
+}
+
+func sameDefinition(own, theirs reading) bool {
+	if theirs.Coarse {
+		return own.Outline == theirs.Outline
+	}
+	return own.Definition == theirs.Definition
 }
 
 func definitionKind(own, theirs reading) kind {

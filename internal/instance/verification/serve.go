@@ -18,13 +18,14 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // This file is the replica's side of a session.
 
 const (
 	// format changes with the way in which a definition or a row is summed.
-	format = 2
+	format = 3
 	// maxLag is the lag at which a replica needs all its resources to catch up.
 	maxLag = 10 * time.Second
 	// listChunk keeps a part of a listing within the size of a message.
@@ -50,7 +51,7 @@ func (r peerRequest) refusal(s *wire.Snapshot) error {
 		return unavailableError("its instance manager is of another release than the primary's")
 	case s.GetState() != wire.State_STATE_RUNNING || s.GetServer() == nil:
 		return errNotRunning
-	case s.GetMysqlVersion() != r.Version:
+	case s.GetMysqlVersion() != r.Version && !r.isOneSeriesAheadOf(s):
 		return unavailableError("it runs another version of MySQL than the primary")
 	case s.GetLending():
 		return unavailableError("it is the donor of a backup or a clone")
@@ -60,6 +61,13 @@ func (r peerRequest) refusal(s *wire.Snapshot) error {
 		return errBehind
 	}
 	return nil
+}
+
+// isOneSeriesAheadOf reports whether a member has stayed on the series from which the primary was upgraded.
+func (r peerRequest) isOneSeriesAheadOf(s *wire.Snapshot) bool {
+	primary, errPrimary := version.ParseMySQL(r.Version)
+	own, errOwn := version.ParseMySQL(s.GetMysqlVersion())
+	return errPrimary == nil && errOwn == nil && primary.Upgrades(own) && r.Replica.Name != naming.StandbySite
 }
 
 func (r peerRequest) isFollowedBy(s *wire.Snapshot) bool {
@@ -109,7 +117,8 @@ func (s *service) answer(stream serverStream, own *session) error {
 	if err := json.Unmarshal(document.GetJson(), &r); err != nil {
 		return fmt.Errorf("decode the request: %w", err)
 	}
-	if err := errors.Join(r.refusal(s.snapshot()), s.checkMemory()); err != nil {
+	snapshot := s.snapshot()
+	if err := errors.Join(r.refusal(snapshot), s.checkMemory()); err != nil {
 		return err
 	}
 	if r.List {
@@ -119,6 +128,7 @@ func (s *service) answer(stream serverStream, own *session) error {
 	if err != nil {
 		return err
 	}
+	result.Coarse = r.isOneSeriesAheadOf(snapshot)
 	return stream.Send(encode(result))
 }
 

@@ -168,7 +168,7 @@ func (s *session) read(ctx context.Context, r request, pinned func()) (out readi
 		if err != nil {
 			return err
 		}
-		out.Definition, out.Executed = found.Digest, executed.Union(owned).String()
+		out.Definition, out.Outline, out.Executed = found.Digest, found.Outline, executed.Union(owned).String()
 		out.Exact = owned.IsEmpty() && executed.String() == r.Position
 		pinned()
 		return out.sum(ctx, found.Rows, r)

@@ -182,7 +182,7 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 		} else if err == nil {
 			found, failure = c.settle(ctx, sessions[i], read.own, read.theirs[i], func() bool { return worked() < limit })
 		}
-		if ctx.Err() == nil {
+		if r.Coarse = read.isCoarse(i); ctx.Err() == nil {
 			l.enter(r, t, planned, found, failure)
 		}
 	}

@@ -46,49 +46,62 @@ func List(ctx context.Context, db tables.Querier) (keys []Key, _ error) {
 
 // Found is an object on one server. The zero value means that it does not exist.
 type Found struct {
-	// Digest is equal for equal definitions.
+	// Digest is equal for equal definitions on servers of one version.
 	Digest string
+	// Outline covers less, and is also equal on servers of consecutive series. It is empty for MySQL's own accounts.
+	Outline string
 	// Rows is set for an InnoDB table. Other engines have no snapshots, so reading them would block writers.
 	Rows *tables.Scanner
 }
 
+// printed is a definition in full and in outline.
+type printed struct{ full, outline []string }
+
+func digest(text []string) string {
+	sum := sha256.Sum256(fmt.Appendf(nil, "%q", text))
+	return hex.EncodeToString(sum[:16])
+}
+
 // Find reads the definition of an object. In a transaction, it keeps that of a table from changing.
 func Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
-	var text []string
+	var text printed
 	switch k.Kind {
 	case KindTable:
 		text, found.Rows, err = findTable(ctx, conn, k.Name)
 	case KindDatabase:
-		text, err = tables.QueryRow(ctx, conn, "SHOW CREATE DATABASE "+k.Quoted())
+		text.full, err = tables.QueryRow(ctx, conn, "SHOW CREATE DATABASE "+k.Quoted())
+		text.outline = []string{withoutAlias(strings.Join(text.full, " "))}
 	case KindAccount:
 		text, err = findAccount(ctx, conn, k.Name.Database, k.Name.Table)
 	default:
 		text, err = findPrograms(ctx, conn, k)
 	}
 	const noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent = 1049, 1146, 1305, 1347, 1360, 1539
-	if err == nil && len(text) == 0 || tables.IsError(err, noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent) {
+	if err == nil && len(text.full) == 0 || tables.IsError(err, noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent) {
 		return Found{}, nil
 	}
-	digest := sha256.Sum256(fmt.Appendf(nil, "%q", text))
-	found.Digest = hex.EncodeToString(digest[:16])
+	if found.Digest = digest(text.full); !isSystemAccount(k) {
+		found.Outline = digest(text.outline)
+	}
 	return found, err
 }
 
-func findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text []string, _ *tables.Scanner, _ error) {
+func findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text printed, _ *tables.Scanner, _ error) {
 	engines, err := tables.Query(ctx, conn, `SELECT ENGINE FROM information_schema.TABLES
 		WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA = ? AND TABLE_NAME = ?`, name.Database, name.Table)
 	if err != nil || len(engines) == 0 {
-		return nil, nil, err
+		return text, nil, err
 	}
 	if _, err := tables.Query(ctx, conn, "SELECT 1 FROM "+name.String()+" LIMIT 0"); err != nil { // takes the metadata lock
-		return nil, nil, err
+		return text, nil, err
 	}
 	rows, err := tables.NewScanner(ctx, conn, name)
 	if err != nil {
-		return nil, nil, err
+		return text, nil, err
 	}
 	collations, err := readCollations(ctx, conn, name)
-	text = slices.Concat(engines[0], normalTable(CreateAs(rows.Table, name), nil), foreignKeys(rows.Table), []string{collations})
+	statement, rest := CreateAs(rows.Table, name), slices.Concat(engines[0], foreignKeys(rows.Table), []string{collations})
+	text = printed{append(normalTable(statement, nil), rest...), append(outlineTable(statement), rest...)}
 	if engines[0][0] != "InnoDB" {
 		rows = nil
 	}
@@ -100,11 +113,11 @@ func withoutEscapes(text string) string {
 	return strings.NewReplacer(`\`, "", "\n", "n", "\r", "r", "\x00", "0").Replace(text)
 }
 
-func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, err error) {
+func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text printed, err error) {
 	names := [][]string{{k.Kind, k.Name.Table}}
 	if k.Kind == KindTrigger {
 		if names, err = tables.Query(ctx, conn, tables.ListTriggers, k.Name.Database, k.Name.Table); err != nil || len(names) == 0 {
-			return nil, err
+			return text, err
 		}
 	}
 	programs, err := tables.ReadProgramsIn(ctx, conn, k.Name.Database, names)
@@ -112,11 +125,14 @@ func findPrograms(ctx context.Context, conn *sql.Conn, k Key) (text []string, er
 	if strings.Contains(definition, "NO_BACKSLASH_ESCAPES") { // each replica adds escapes to the COMMENT
 		definition = withoutEscapes(definition)
 	}
-	return []string{definition}, err
+	if text.full = []string{definition}; k.Kind != KindView { // a view is printed from its parsed query
+		text.outline = text.full
+	}
+	return text, err
 }
 
 // findAccount omits the columns that say when and by whom an account was changed.
-func findAccount(ctx context.Context, conn *sql.Conn, user, host string) (text []string, _ error) {
+func findAccount(ctx context.Context, conn *sql.Conn, user, host string) (text printed, _ error) {
 	for _, source := range [][3]string{
 		{"user", "User", "Host"},
 		{"global_grants", "USER", "HOST"},
@@ -130,16 +146,20 @@ func findAccount(ctx context.Context, conn *sql.Conn, user, host string) (text [
 	} {
 		rows, err := resultset.Named(ctx, conn, fmt.Sprintf("SELECT * FROM mysql.%s WHERE %s = _utf8mb4 x'%x' AND %s = _utf8mb4 x'%x'",
 			source[0], source[1], user, source[2], host))
-		if err != nil || len(rows) == 0 && text == nil {
-			return nil, err
+		if err != nil || len(rows) == 0 && text.full == nil {
+			return printed{}, err
 		}
 		for _, row := range rows {
 			for _, column := range []string{"password_last_changed", "Timestamp", "Grantor"} {
 				delete(row, column)
 			}
-			text = append(text, fmt.Sprintf("%s %q", source[0], row))
+			text.full = append(text.full, fmt.Sprintf("%s %q", source[0], row))
+			if outlineGrant(source[0], row) {
+				text.outline = append(text.outline, fmt.Sprintf("%s %q", source[0], row))
+			}
 		}
 	}
-	slices.Sort(text)
+	slices.Sort(text.full)
+	slices.Sort(text.outline)
 	return text, nil
 }

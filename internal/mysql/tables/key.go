@@ -92,6 +92,9 @@ func (c column) isOpaque() bool {
 func (k key) signature() string {
 	text := []byte("key")
 	for _, p := range k.parts {
+		if p.kind == kindChoice { // a bound has the number, and series print the labels differently
+			p.columnType = p.dataType
+		}
 		text = fmt.Appendf(text, " %s %s %s %t", p.name, p.columnType, p.charset, p.down)
 	}
 	return string(text)

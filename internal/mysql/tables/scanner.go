@@ -15,8 +15,8 @@ import (
 // Buckets is the number of checksums of a table without a key.
 const Buckets = 1024
 
-// Scanner sums parts of a table, for a comparison with a server of the same version. Values are compared as that
-// version prints them, and large ones by a hash that the server computes.
+// Scanner sums parts of a table, for a comparison between the servers of a cluster. Values are compared as the
+// server prints them, and large ones by a hash that the server computes.
 type Scanner struct {
 	// Table has no Limits and no size, and its Statement is Shown.
 	Table
