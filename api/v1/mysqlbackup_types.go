@@ -199,6 +199,11 @@ type MySQLBackupStatus struct {
 	// +optional
 	Donor string `json:"donor,omitempty"`
 
+	// mysqlVersion is the version of MySQL that the backup is of. Give it to a cluster that restores the backup.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	MySQLVersion string `json:"mysqlVersion,omitempty"`
+
 	// completedReplicas is the number of complete copies.
 	// +optional
 	CompletedReplicas int32 `json:"completedReplicas"`

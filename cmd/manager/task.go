@@ -58,7 +58,7 @@ func runTask(args []string) error {
 		return code.Serve(ctx, runner, listener)
 	}
 	server := serveStatus(listener, runner.Report)
-	if err = code.Run(ctx, runner); runner.Report.Status().NeedsOtherVolume() {
+	if err = code.Run(ctx, runner); runner.Report.Status().NeedsOtherJob(runner.Task.Kind) {
 		awaitReplacement(ctx)
 	}
 	return errors.Join(err, os.WriteFile(*result, runner.Report.Status().TerminationMessage(), 0o600), server.Close())

@@ -38,6 +38,8 @@ type Status struct {
 	Donor string `json:"donor,omitempty"`
 	// NeedsSnapshot is set together with Error.
 	NeedsSnapshot *SnapshotRequest `json:"needsSnapshot,omitempty"`
+	// NeedsVersion is set together with Error if the target must be restored on that version of MySQL.
+	NeedsVersion string `json:"needsVersion,omitempty"`
 	// NeedsTemporaryVolume is why a restore has failed on the volume of an instance, and may succeed on another.
 	NeedsTemporaryVolume string `json:"needsTemporaryVolume,omitempty"`
 
@@ -71,6 +73,8 @@ type BackupResult struct {
 	ID      string `json:"id"`
 	GTIDSet string `json:"gtidSet,omitempty"`
 	Donor   string `json:"donor,omitempty"`
+	// MySQLVersion is that of the manifest.
+	MySQLVersion string `json:"mysqlVersion,omitempty"`
 	// VolumeSnapshot is the name of the snapshot that the manifest names.
 	VolumeSnapshot string `json:"volumeSnapshot,omitempty"`
 	// Size is the number of stored bytes of one copy.
@@ -185,9 +189,9 @@ func truncate(text string, limit int) string {
 	return strings.ToValidUTF8(text[:limit], "") + "..."
 }
 
-// NeedsOtherVolume reports whether the operator is to replace the Job with one that has another work volume.
-func (s Status) NeedsOtherVolume() bool {
-	return s.NeedsSnapshot != nil || s.NeedsTemporaryVolume != ""
+// NeedsOtherJob reports whether the operator is to replace a Job with one that has another work volume or image.
+func (s Status) NeedsOtherJob(kind Kind) bool {
+	return s.NeedsSnapshot != nil || s.NeedsTemporaryVolume != "" || s.NeedsVersion != "" && (kind == KindTables || kind == KindDrill)
 }
 
 // ParseStatus reads a termination message or an HTTP response. ok is false for any other text, such as the log lines

@@ -43,7 +43,7 @@ const (
 )
 
 // ExternalTimeline is the timeline of the dumps of an external server.
-const ExternalTimeline = "external"
+const ExternalTimeline = plan.ExternalTimeline
 
 // ExternalSource returns the source name of a schedule's dumps. No cluster has that name, because it contains a dot.
 func ExternalSource(schedule string) string { return schedule + ".external" }

@@ -216,12 +216,14 @@ func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
 	readReplicaIs(t, c, isServing)
 	uuid := mustLocal(t, c.Namespace, name, "SELECT @@server_uuid")
 
-	// The binlog of 8.4 lacks the cascaded delete, which the copy of a table restore must repeat on 9.7.
-	a.write(t, `CREATE TABLE shelves (id INT PRIMARY KEY); INSERT INTO shelves VALUES (1), (2);
+	// MySQL 9.7 cannot replay the first statement.
+	a.write(t, `CREATE TABLE hashed (id CHAR(8) PRIMARY KEY, sum CHAR(32) AS (MD5(id))); DROP TABLE hashed;
+		CREATE TABLE shelves (id INT PRIMARY KEY); INSERT INTO shelves VALUES (1), (2);
 		CREATE TABLE books (id INT PRIMARY KEY, shelf INT, FOREIGN KEY (shelf) REFERENCES shelves (id) ON DELETE CASCADE);
 		INSERT INTO books VALUES (1, 1), (2, 2), (3, 2); DELETE FROM shelves WHERE id = 1`)
 	earlier := serverTime(t, a)
-	a.write(t, "DELETE FROM books WHERE id = 2; ALTER TABLE books ADD library INT")
+	deletion := strings.TrimSpace(a.write(t, `SET @before = @@global.gtid_executed; DELETE FROM books WHERE id = 2;
+		SELECT GTID_SUBTRACT(@@global.gtid_executed, @before); ALTER TABLE books ADD library INT`))
 
 	begun := time.Now()
 	must(t, patchVersion(t, c.DeepCopy(), "9.7.4"))
@@ -238,7 +240,14 @@ func TestUpgradeAndRestoreWithAReadReplica(t *testing.T) {
 	books := mysqlv1.RestoreObject{Database: "app", Table: "books", AsTable: "earlier"}
 	finishes(t, beginTableRestore(t, c, earlier, books), mysqlv1.OperationCompleted, "1 table with 2 rows")
 	a.expect(t, "SELECT GROUP_CONCAT(id ORDER BY id) FROM earlier", "2,3")
-	_, err = install(t, c).run(t, "restore", "--time", earlier, "--to", "earlier")
+	plugin := install(t, c)
+	if _, err = plugin.run(t, "restore", "--before-gtid", deletion, "--yes"); err == nil {
+		t.Error("a point of MySQL 8.4 was restored in place on 9.7")
+	}
+	if got := read(t, c).Status.Restore.Message; !strings.Contains(got, "with version 8.4.2") || !strings.Contains(got, "not changed") {
+		t.Errorf("the refusal is %q", got)
+	}
+	_, err = plugin.run(t, "restore", "--before-gtid", deletion, "--to", "earlier")
 	must(t, err)
 	if got := mustLocal(t, c.Namespace, "earlier-0", "SELECT LEFT(@@version, 5), COUNT(*) FROM app.books"); got != "8.4.2\t2" {
 		t.Errorf("the copy has the version and rows %q", got)

@@ -63,6 +63,8 @@ func (w *writer) resume(primary source.Primary) error {
 		w.log.Info("The primary has purged binlogs that are not archived; a full backup is needed",
 			"primary", primary.Instance.Name, "missing", from.gap.String())
 	}
+	// A single instance is upgraded within its epoch. Restores choose their version by the runs, even empty ones.
+	from.record = from.record || w.run.MySQLVersion != "" && w.run.MySQLVersion != primary.Version
 	if from.record || !from.set.Equal(w.end) {
 		w.segments = nil
 	}
@@ -82,7 +84,7 @@ func (w *writer) beginRun(ctx context.Context, primary source.Primary) error {
 	// A store outage must not leave a run for each attempt. So an unconfirmed record is written again under the same
 	// name, and a run whose first segment failed is deleted once another has taken its place.
 	sameStart := !w.run.Created.IsZero() && w.run.Epoch == primary.Epoch && w.run.Start.Equal(w.end)
-	if !sameStart || !w.unconfirmed {
+	if !sameStart || !w.unconfirmed || w.run.MySQLVersion != primary.Version {
 		if previous := w.run; sameStart {
 			w.superseded = &previous
 		}
@@ -90,7 +92,7 @@ func (w *writer) beginRun(ctx context.Context, primary source.Primary) error {
 		w.stored.created = plan.Later(time.Now().UTC(), w.stored.created.Add(time.Microsecond))
 		w.run = plan.Run{
 			Epoch: primary.Epoch, Created: w.stored.created, Primary: primary.Instance.Name, Writer: w.id,
-			PrimarySet: primary.Executed, Start: w.end, Variables: primary.Variables,
+			PrimarySet: primary.Executed, Start: w.end, Variables: primary.Variables, MySQLVersion: primary.Version,
 		}
 	}
 	segments, err := w.repo.BeginRun(ctx, w.timeline.ID, w.run, w.dir)

@@ -39,7 +39,7 @@ func (r Runner) backup(ctx context.Context, copies []*repository.Repository) err
 		return err
 	}
 	result.GTIDSet, result.Size, result.Copies = manifest.GTIDSet.String(), manifest.Size(), len(copies)
-	result.Warnings, result.Donor = manifest.Warnings, manifest.Donor
+	result.Warnings, result.Donor, result.MySQLVersion = manifest.Warnings, manifest.Donor, manifest.MySQLVersion
 	if snapshot := manifest.VolumeSnapshot; snapshot != nil {
 		result.VolumeSnapshot, result.Size = snapshot.Name, cmp.Or(snapshot.Size, result.Size)
 	}

@@ -44,6 +44,7 @@ func (w *restoration) buildFromAnyBase(ctx context.Context, request plan.Request
 		server, err := w.checkAndBuild(ctx)
 		if err == nil {
 			w.warnAboutBase(unusable, first)
+			w.warnAboutSeries()
 			return server, nil
 		}
 		failure, blamed := errors.AsType[unusableError](err)
@@ -83,7 +84,7 @@ func (w *restoration) mayFallBack(ctx context.Context, request plan.Request, cau
 func (w *restoration) checkAndBuild(ctx context.Context) (*tempserver.Server, error) {
 	w.pin.narrow(ctx, w.plan)
 	w.Log.Info("Planned restore", "timeline", w.plan.Timeline, "backup", w.plan.Backups[0].ID, "gtidSet", w.plan.Set.String())
-	if err := w.checkCompatible(ctx, w.plan.Backups[0]); err != nil {
+	if err := w.checkSettings(w.plan.Backups[0]); err != nil {
 		return nil, fmt.Errorf("cannot restore from %s: %w", w.repo, err)
 	}
 	for _, backup := range w.plan.Backups {

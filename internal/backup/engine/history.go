@@ -12,6 +12,9 @@ import (
 
 // ListChanges searches the archive that the task writes. It only reads, so it can run beside the archiver.
 func (r Runner) ListChanges(ctx context.Context, query listing.Query) (listing.Listing, error) {
+	if query.Point != nil {
+		return r.versionAt(ctx, *query.Point)
+	}
 	copies, err := r.open(ctx)
 	if err != nil {
 		return listing.Listing{}, err

@@ -26,6 +26,9 @@ func (b clusterBackup) incremental(ctx context.Context, copies []*repository.Rep
 	if err != nil {
 		return err
 	}
+	if err := parent.CheckContinues(primary.Version); err != nil {
+		return task.Permanent(err)
+	}
 	manifest.Parent, manifest.MySQLVersion, manifest.Settings = parent.ID, parent.MySQLVersion, parent.Settings
 	manifest.GTIDSet, manifest.Epoch, manifest.Time = primary.Executed, primary.Epoch, time.Now()
 	manifest.Variables = primary.Variables

@@ -80,7 +80,7 @@ func (r *replayer) apply(ctx context.Context, db *sql.DB, stage plan.Stage, batc
 	}
 	began := time.Now()
 	applied, err := replay.Replay{
-		DB: db, Datadir: r.directory, Wanted: r.needed, BatchBytes: batchBytes,
+		DB: db, Datadir: r.directory, Wanted: r.needed, BatchBytes: batchBytes, Remedy: r.plan.OtherSeriesAdvice(r.server),
 		Statement: func(s binlog.Statement) { r.numbered = autonumber.Note(r.numbered, s) },
 		Position:  func() int64 { return int64(r.read) },
 		Progress:  func(done int64) { r.Report.Update(func(s *task.Status) { s.Bytes = min(done, s.Total) }) },

@@ -24,7 +24,9 @@ type restoration struct {
 	repo      *repository.Repository
 	plan      plan.Restore
 	directory string
-	pin       *pinner
+	// server is the version of this pod's mysqld.
+	server version.MySQL
+	pin    *pinner
 	// builds counts the plans whose data has been downloaded.
 	builds   int
 	warnings []string
@@ -80,14 +82,15 @@ func (r Runner) restoreFrom(ctx context.Context, repo *repository.Repository, us
 	work := &restoration{Runner: r, repo: repo, directory: filepath.Join(r.Task.WorkDir, "data")}
 	work.pin = r.pinAll(ctx, repo)
 	defer work.pin.release(ctx)
-	request, err := r.request()
-	if err == nil {
+	request, err := r.request(ctx)
+	if work.server = request.Server; err == nil {
 		work.plan, err = planRestore(ctx, repo, request)
 	}
 	if err == nil {
 		err = work.preferMounted(ctx, request)
 	}
 	if err != nil {
+		r.reportVersion(err)
 		return fmt.Errorf("cannot restore from %s: %w", repo, err)
 	}
 	server, err := work.buildFromAnyBase(ctx, request)
@@ -119,11 +122,12 @@ func explainFullVolume(err error) error {
 	return task.Permanent(fmt.Errorf("the restored data does not fit on the Job's volume; increase spec.storage.size: %w", err))
 }
 
-func (r Runner) request() (plan.Request, error) {
+func (r Runner) request(ctx context.Context) (request plan.Request, err error) {
 	target := r.Task.Restore
-	request := plan.Request{
+	request = plan.Request{
 		Timeline: r.Task.Timeline.ID, Current: target.Current, SnapshotID: target.SnapshotID,
 		Time: target.Time, GTID: target.GTID, BeforeGTID: target.BeforeGTID, Suspect: r.Task.Suspect,
+		OwnSeries: r.Task.Kind == task.KindTables, // only rows leave its copy, so any image will do
 	}
 	if target.GTIDSet != nil {
 		set, err := gtid.Parse(*target.GTIDSet)
@@ -132,7 +136,8 @@ func (r Runner) request() (plan.Request, error) {
 		}
 		request.Set = &set
 	}
-	return request, nil
+	request.Server, err = r.Programs.Version(ctx)
+	return request, err
 }
 
 func planRestore(ctx context.Context, repo *repository.Repository, request plan.Request) (plan.Restore, error) {
@@ -141,40 +146,4 @@ func planRestore(ctx context.Context, repo *repository.Repository, request plan.
 		return plan.Restore{}, err
 	}
 	return plan.ForRestore(planStore(ctx, repo), timelines, request)
-}
-
-// checkCompatible refuses a backup that this server or the target cluster could not open.
-func (r Runner) checkCompatible(ctx context.Context, base plan.Manifest) error {
-	own, err := r.Programs.Version(ctx)
-	if err != nil {
-		return err
-	}
-	stored, _ := version.ParseMySQL(base.MySQLVersion) // checkSeries reports the error
-	switch err := checkSeries(base, own); {
-	case err == nil:
-	case r.Task.Kind != task.KindTables || !own.Upgrades(stored):
-		return task.Permanent(err)
-	case base.Method != plan.Physical:
-		// Only rows leave the copy of a table restore, so mysqld may upgrade it. That needs files that were shut down
-		// cleanly.
-		return blameIfPermanent(base, task.Permanent(err))
-	}
-	return r.checkSettings(base)
-}
-
-// checkSeries refuses another series and a patch version that MySQL cannot downgrade to, because a backup of a cluster
-// includes the system tables. The dump of an external server does not.
-func checkSeries(backup plan.Manifest, own version.MySQL) error {
-	if backup.Timeline == task.ExternalTimeline {
-		return nil
-	}
-	stored, err := version.ParseMySQL(backup.MySQLVersion)
-	if err != nil {
-		return fmt.Errorf("backup %s: %w", backup.ID, err)
-	}
-	if !own.Opens(stored) {
-		return fmt.Errorf("backup %s is of MySQL %s and cannot be restored on MySQL %s; restore it into a cluster "+
-			"with version %s", backup.ID, stored, own, stored)
-	}
-	return nil
 }

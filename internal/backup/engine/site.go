@@ -19,6 +19,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 	"github.com/keelson-dev/mysql-operator/internal/support/backoff"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/source"
@@ -103,7 +104,7 @@ func (r Runner) checkSite(ctx context.Context, other plan.Manifest) error {
 	if err != nil {
 		return err
 	}
-	if checkSeries(other, own) != nil {
+	if stored, err := version.ParseMySQL(other.MySQLVersion); err != nil || !own.Opens(stored) {
 		return task.Permanent(fmt.Errorf("it runs MySQL %s, whose data MySQL %s cannot clone; create the standby with that version", other.MySQLVersion, own))
 	}
 	return r.checkSettings(other)

@@ -5,7 +5,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"strings"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
@@ -13,6 +12,9 @@ import (
 
 // FormatVersion is the version of the stored format. Every record carries it, and a reader refuses a higher one.
 const FormatVersion = 2
+
+// ExternalTimeline holds the dumps of an external server.
+const ExternalTimeline = "external"
 
 // Timeline is one history of a cluster. Each creation and each restore starts a new one.
 type Timeline struct {
@@ -94,11 +96,6 @@ type Manifest struct {
 	MissingXIDs   []string `json:"missingXIDs,omitempty"`
 }
 
-// series returns the MySQL version without its patch number.
-func (m Manifest) series() string {
-	return m.MySQLVersion[:max(0, strings.LastIndexByte(m.MySQLVersion, '.'))]
-}
-
 // Full reports whether the backup can be restored without another one.
 func (m Manifest) Full() bool { return m.Method != Incremental }
 
@@ -174,6 +171,8 @@ type Run struct {
 	PrimarySet gtid.Set `json:"primarySet"`
 	// Start is the set that the first segment continues from.
 	Start gtid.Set `json:"start"`
+	// MySQLVersion is the primary's. A change begins a new run. Releases before 0.6.0 did not record it.
+	MySQLVersion string `json:"mysqlVersion,omitempty"`
 	// Variables are the primary's variables that affect stored data. A change of one begins a new run.
 	Variables map[string]string `json:"variables,omitempty"`
 }

@@ -70,6 +70,7 @@ type cluster struct {
 	epoch    int64
 	uuid     string
 	next     int
+	version  string
 	// commits are the surviving transactions, in order.
 	commits []plan.Transaction
 }
@@ -95,7 +96,7 @@ func (c *cluster) failover(lost int) {
 }
 
 func (c *cluster) beginRun() {
-	run := plan.Run{Epoch: c.epoch, Created: c.tick(), PrimarySet: c.executed, Start: c.executed}
+	run := plan.Run{Epoch: c.epoch, Created: c.tick(), PrimarySet: c.executed, Start: c.executed, MySQLVersion: c.version}
 	c.history.Runs = append(c.history.Runs, plan.ArchivedRun{Run: run, Begin: c.executed, End: c.executed})
 }
 
@@ -130,7 +131,7 @@ func (c *cluster) gap() plan.Transaction {
 
 func (c *cluster) backup(method plan.Method, keep time.Duration) plan.Manifest {
 	m := plan.Manifest{Method: method, Timeline: c.history.Timeline.ID, Time: c.tick(), Epoch: c.epoch, GTIDSet: c.executed}
-	m.ID, m.Expires = m.Time.Format("0102-15"), m.Time.Add(keep)
+	m.ID, m.Expires, m.MySQLVersion = m.Time.Format("0102-15"), m.Time.Add(keep), c.version
 	if method == plan.Incremental {
 		m.Parent = c.history.Backups[len(c.history.Backups)-1].ID
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // Store reads what a decision needs. An archive can have hundreds of thousands of segments, so they are read on demand.
@@ -32,6 +33,11 @@ type Request struct {
 	Set               *gtid.Set
 	// Suspect adds to the backups that the manifests list as suspect.
 	Suspect []string
+	// Server is the version of MySQL that restores. With the zero value, versions do not limit the choice.
+	Server version.MySQL
+	// OwnSeries refuses a Server of another series than the target's, unless that one cannot restore it, or the cluster
+	// has returned to the Server's.
+	OwnSeries bool
 }
 
 func (r Request) transaction() string { return cmp.Or(r.GTID, r.BeforeGTID) }
@@ -47,6 +53,8 @@ type Restore struct {
 	Binlogs []Binlogs
 	// Suspect is true if the full backup may have other rows than the primary had.
 	Suspect bool
+	// Version is that of the primary at the target. It is zero if the base is the dump of an external server.
+	Version version.MySQL
 }
 
 // Binlogs are consecutive segments of one run.
@@ -68,28 +76,38 @@ type planner struct {
 	physicalOf *string
 	// avoidSuspect excludes the suspect backups.
 	avoidSuspect bool
+	// point limits the choice to the backups that request.Server can use, unless it is nil.
+	point *point
 }
 
-// ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target.
+// ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target, and that is
+// a VersionError if it can on another version of MySQL.
 func ForRestore(store Store, timelines Timelines, request Request) (Restore, error) {
+	p, h, set, err := resolve(store, timelines, request)
+	if err != nil {
+		return Restore{}, err
+	}
+	return p.reachOnServer(h, set)
+}
+
+// resolve finds the timeline and the transactions of a request's target.
+func resolve(store Store, timelines Timelines, request Request) (p planner, h History, set gtid.Set, err error) {
 	transaction, err := gtid.Parse(request.transaction())
 	if err != nil || transaction.Count() > 1 {
-		return Restore{}, refuse("%q is not one GTID; write it as UUID:NUMBER", request.transaction())
+		return p, h, set, refuse("%q is not one GTID; write it as UUID:NUMBER", request.transaction())
 	}
-	p := planner{store: store, timelines: timelines, request: request, transaction: transaction}
-	h, err := p.history()
-	if err != nil {
-		return Restore{}, err
+	p = planner{store: store, timelines: timelines, request: request, transaction: transaction}
+	if h, err = p.history(); err != nil {
+		return p, h, set, err
 	}
 	if _, found := h.backup(request.SnapshotID); request.SnapshotID != "" && !found {
-		return Restore{}, h.explain(refuse("backup %s does not exist in timeline %s; retention may have deleted it",
+		return p, h, set, h.explain(refuse("backup %s does not exist in timeline %s; retention may have deleted it",
 			request.SnapshotID, h.Timeline.ID))
 	}
-	set, err := p.targetSet(h)
-	if err != nil {
-		return Restore{}, err
+	if set, err = p.targetSet(h); err == nil {
+		p.point, err = p.describe(h, set)
 	}
-	return p.reach(h, set)
+	return p, h, set, err
 }
 
 // Fallback plans the restore of exactly the same transactions as a failed one, without the unusable backups. It
@@ -107,7 +125,12 @@ func Fallback(store Store, timelines Timelines, request Request, failed Restore,
 	if err != nil {
 		return Restore{}, err
 	}
-	return planner{store: store, timelines: timelines, request: request, unusable: unusable}.reach(h, failed.Set)
+	p := planner{store: store, timelines: timelines, request: request}
+	if p.point, err = p.describe(h, failed.Set); err != nil {
+		return Restore{}, err
+	}
+	p.unusable = unusable
+	return p.reach(h, failed.Set)
 }
 
 // reach finds a base backup and the binlogs from it to the set. A suspect backup is the last choice.
@@ -135,28 +158,41 @@ func (p planner) reachExactly(h History, set gtid.Set) (Restore, error) {
 	if err != nil || newest.Backups[0].Method != Logical || p.request.SnapshotID != "" {
 		return newest, err
 	}
-	p.physicalOf = new(newest.Backups[0].series())
+	p.physicalOf = new(newest.Backups[0].version().Series())
 	return reachOr(newest, p.reachFromNewest, h, set)
 }
 
-// reachFromNewest continues from a backup of an ancestor if the timeline has no fitting backup yet.
 func (p planner) reachFromNewest(h History, set gtid.Set) (Restore, error) {
-	var histories []History
+	backups, histories, err := p.newestBase(h, set)
+	if err != nil {
+		return Restore{}, err
+	} else if backups == nil {
+		return Restore{}, p.noBase(h)
+	}
+	restore := Restore{Timeline: h.Timeline.ID, Set: set, Backups: backups, Suspect: histories[0].isSuspect(backups[0], p.request.Suspect)}
+	if p.point != nil {
+		restore.Version = p.point.version
+	}
+	restore.Binlogs, err = p.binlogs(histories, set.Subtract(backups[len(backups)-1].GTIDSet))
+	return restore, err
+}
+
+// newestBase takes a backup of an ancestor if the timeline has no fitting one yet. The histories lead from the backup's
+// timeline to h. The chain is nil if there is no such backup.
+func (p planner) newestBase(h History, set gtid.Set) (chain []Manifest, histories []History, err error) {
 	for i, timeline := range p.timelines.lineage(h.Timeline) {
 		current := h
 		if i > 0 {
-			var err error
 			if current, err = p.store.History(timeline); err != nil {
-				return Restore{}, err
+				return nil, nil, err
 			}
 		}
 		histories = slices.Insert(histories, 0, current)
-		if backups := p.base(current, set); backups != nil {
-			binlogs, err := p.binlogs(histories, set.Subtract(backups[len(backups)-1].GTIDSet))
-			return Restore{Timeline: h.Timeline.ID, Set: set, Backups: backups, Binlogs: binlogs, Suspect: current.isSuspect(backups[0], p.request.Suspect)}, err
+		if chain = p.base(current, set); chain != nil {
+			break
 		}
 	}
-	return Restore{}, p.noBase(h)
+	return chain, histories, nil
 }
 
 // base returns the chain of the newest backup that fits the target, or nil. A backup fits if it has no transaction
@@ -176,8 +212,9 @@ func (p planner) base(h History, set gtid.Set) []Manifest {
 }
 
 func (p planner) isUnusable(backup Manifest) bool {
-	excluded := p.physicalOf != nil && (backup.Method == Logical || backup.series() != *p.physicalOf)
-	return excluded || slices.Contains(p.unusable, backup.ID)
+	excluded := p.physicalOf != nil && (backup.Method == Logical || backup.version().Series() != *p.physicalOf)
+	limited := p.point != nil && p.request.Server != version.MySQL{} && backup.Full()
+	return excluded || limited && !p.point.admits(p.request.Server, backup) || slices.Contains(p.unusable, backup.ID)
 }
 
 func (p planner) noBase(h History) error {

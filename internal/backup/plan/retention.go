@@ -94,7 +94,8 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	if p.Window == 0 || len(h.Runs) == 0 {
 		return Expired{Backups: h.allBut(keep)}, nil
 	}
-	base := full[max(h.lastTrusted(full[:countUpTo(full, p.Now.Add(-p.Window))], p.Suspect), p.firstAfterYield(h, full, keep))]
+	oldest := h.acrossReturn(full, h.lastTrusted(full[:countUpTo(full, p.Now.Add(-p.Window))], p.Suspect))
+	base := full[max(oldest, p.firstAfterYield(h, full, keep))]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)
 	expired := Expired{Backups: h.allBut(keep), Base: base}

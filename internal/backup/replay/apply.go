@@ -3,6 +3,7 @@
 package replay
 
 import (
+	"cmp"
 	"context"
 	"database/sql"
 	"fmt"
@@ -49,7 +50,7 @@ func (r Replay) apply(ctx context.Context, b *batch, progress func(share float64
 	if err := r.start(ctx, b.file.Name()); err != nil {
 		return fmt.Errorf("start the applier: %w", err)
 	}
-	if err := await(ctx, r.DB, transactions, progress); err != nil {
+	if err := r.await(ctx, transactions, progress); err != nil {
 		return err
 	}
 	if err := awaitPurge(ctx, r.DB, transactions.Count()); err != nil {
@@ -75,10 +76,10 @@ func (r Replay) start(ctx context.Context, file string) error {
 	return execute(ctx, r.DB, `START REPLICA SQL_THREAD`+forChannel)
 }
 
-func await(ctx context.Context, db *sql.DB, added gtid.Set, progress func(share float64)) error {
+func (r Replay) await(ctx context.Context, added gtid.Set, progress func(share float64)) error {
 	active, lastCount := time.Now(), int64(0)
 	for {
-		state, err := readApplier(ctx, db)
+		state, err := readApplier(ctx, r.DB)
 		if err != nil {
 			return fmt.Errorf("read the state of the applier: %w", err)
 		}
@@ -90,7 +91,7 @@ func await(ctx context.Context, db *sql.DB, added gtid.Set, progress func(share 
 		if state.busy || missing.Count() != lastCount {
 			active, lastCount = time.Now(), missing.Count()
 		}
-		if err := state.failure(missing, time.Since(active)); err != nil {
+		if err := state.failure(missing, time.Since(active), r.Remedy); err != nil {
 			return err
 		}
 		if !backoff.Sleep(ctx, pollInterval) {
@@ -132,11 +133,11 @@ func readApplier(ctx context.Context, db *sql.DB) (applier, error) {
 }
 
 // failure returns why the missing transactions will never be applied, or nil if they may still be.
-func (a applier) failure(missing gtid.Set, idle time.Duration) error {
+func (a applier) failure(missing gtid.Set, idle time.Duration, remedy string) error {
 	switch {
 	case !a.running && a.lastError != "":
-		return task.Permanent(fmt.Errorf("the archived binlogs cannot be applied: %s; "+
-			"choose an earlier target or a later backup", a.lastError))
+		return task.Permanent(fmt.Errorf("the archived binlogs cannot be applied: %s; %s",
+			a.lastError, cmp.Or(remedy, "choose an earlier target or a later backup")))
 	case !a.running:
 		return fmt.Errorf("the applier stopped before it had applied %s", missing)
 	case idle >= stallTimeout:

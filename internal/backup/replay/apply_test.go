@@ -22,7 +22,7 @@ func TestApplierFailureSeparatesStallFromWork(t *testing.T) {
 		"stopped": {fails: true},
 		"failed":  {state: applier{lastError: "Duplicate entry"}, fails: true, permanent: true},
 	} {
-		if err := c.state.failure(missing, c.idle); (err != nil) != c.fails || task.IsPermanent(err) != c.permanent {
+		if err := c.state.failure(missing, c.idle, ""); (err != nil) != c.fails || task.IsPermanent(err) != c.permanent {
 			t.Errorf("%s: failure() = %v, want failure %v, permanent %v", name, err, c.fails, c.permanent)
 		}
 	}

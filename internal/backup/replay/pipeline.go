@@ -23,6 +23,8 @@ type Replay struct {
 	// Wanted are the transactions to apply. Others, and repeated ones, are dropped.
 	Wanted     gtid.Set
 	BatchBytes int64
+	// Remedy replaces the usual advice for a transaction that the server refuses, unless it is empty.
+	Remedy string
 	// Statement receives the statements of the wanted transactions, in order.
 	Statement func(binlog.Statement)
 	// Position returns how much of the input has been read, and Progress receives how much of that has been applied.

@@ -18,9 +18,22 @@ func MatchesData(c *mysqlv1.MySQLCluster, instance mysqlv1.InstanceStatus) bool 
 	return dataErr != nil || ownErr != nil || data.CloneGroup() == own.CloneGroup()
 }
 
-// PredatesUpgrade reports whether a backup began before the cluster's last upgrade to another series. The cluster
-// cannot restore such a backup.
+// PredatesUpgrade reports whether a backup began before the cluster's last change of series, which is an upgrade or the
+// return from one. The cluster then needs a new full backup, even if it runs the series of that one again.
 func PredatesUpgrade(c *mysqlv1.MySQLCluster, backup *mysqlv1.MySQLBackup) bool {
 	m := c.Status.MySQL
 	return m != nil && m.UpgradeTime != nil && !TimeOf(backup.Status.StartTime).After(m.UpgradeTime.Time)
+}
+
+// ServerFor returns the version on which data of a version is restored. It prefers one that the cluster has run, and
+// then also returns its image.
+func ServerFor(c *mysqlv1.MySQLCluster, data version.MySQL) (server, image string) {
+	if m := c.Status.MySQL; m != nil {
+		for _, ran := range []struct{ version, image string }{{m.Version, m.Image}, {m.PreviousVersion, m.PreviousImage}} {
+			if v, err := version.ParseMySQL(ran.version); err == nil && v.Opens(data) {
+				return ran.version, ran.image
+			}
+		}
+	}
+	return data.String(), ""
 }

@@ -139,7 +139,7 @@ func (s *state) complete(result task.Status) {
 	s.finish(mysqlv1.OperationCompleted)
 	status, stored := &s.backup.Status, result.Backup
 	status.GTIDSet, status.Size = kube.Truncate(stored.GTIDSet, maxGTIDSet), formatSize(stored.Size)
-	status.Donor = stored.Donor
+	status.Donor, status.MySQLVersion = stored.Donor, stored.MySQLVersion
 	status.CompletedReplicas = int32(stored.Copies) //nolint:gosec // at most five
 	if result.Range != nil {
 		status.RecoverableFrom, status.RecoverableTo = spec.RoundRange(result.Range.From, result.Range.To)

@@ -119,6 +119,23 @@ func TestTableRestoreCompletesAndDropsItsStaging(t *testing.T) {
 	e.wantSettled()
 }
 
+func TestTableRestoreRestartsOnTheSeriesOfItsTarget(t *testing.T) {
+	t.Parallel()
+	e := newTableEnv(t)
+	c := get(e.env, "shop", &mysqlv1.MySQLCluster{})
+	c.Status.MySQL = &mysqlv1.MySQLStatus{Version: "9.7.4", Image: "own:later", PreviousVersion: "8.4.2", PreviousImage: "own:earlier"}
+	e.must(e.api.Status().Update(t.Context(), c))
+	e.request()
+	refusal := task.Status{Error: "it needs 8.4.0", Permanent: true, NeedsVersion: "8.4.0", Tables: &task.TablesResult{Untouched: true}}
+	e.end(task.KindTables, refusal)
+	job, _ := e.job()
+	if image := job.Spec.Template.Spec.Containers[0].Image; image != "own:earlier" || e.undo().Status.Attempts != 1 {
+		t.Fatalf("the Job has the image %s, and the status is %+v", image, e.undo().Status)
+	}
+	e.end(task.KindTables, refusal) // the tag has moved to another series
+	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "it needs 8.4.0")
+}
+
 func TestTableRestoreFailsBeforeAnyJobForBadInput(t *testing.T) {
 	t.Parallel()
 	for message, edit := range map[string]func(*mysqlv1.MySQLTableRestoreSpec){

@@ -124,7 +124,7 @@ func (s *state) fullBackupNeeded() string {
 	case s.lastFull() == nil:
 		return "the storage path has no full backup of the current data"
 	case spec.PredatesUpgrade(s.cluster, s.lastFull()):
-		return "the newest full backup is of the MySQL series before the upgrade"
+		return "the newest full backup is from before the MySQL series changed"
 	case s.lastIsSuspect() && !s.cluster.Status.SiteDiffers(): // there, the next one would be suspect too
 		return "the newest full backup may have the data of a replica that differs from the primary"
 	case s.hasGap():

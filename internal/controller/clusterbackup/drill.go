@@ -30,7 +30,9 @@ func (r *Reconciler) observeDrill(ctx context.Context, s *state) error {
 	if slot == nil {
 		return nil
 	}
-	observed, err := r.Run(ctx, s.drill(slot.Time), s.now)
+	attempt := s.drill(slot.Time)
+	attempt.Images = backuppod.Images{Cluster: s.cluster, Platform: r.Platform}
+	observed, err := r.Run(ctx, attempt, s.now)
 	if err == nil && !observed.Created.IsZero() {
 		s.recordDrill(observed)
 		s.drillKept = observed.Kept

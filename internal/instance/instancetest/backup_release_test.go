@@ -191,7 +191,7 @@ func (w *world) restoreReleased(dir string, record storeRecord, want recordedRes
 	} else {
 		// The series is checked after planning, so the refusal shows that the target was found in the store.
 		t.Logf("MySQL %s must refuse a backup of MySQL %s", own, stored)
-		refusal := fmt.Sprintf("backup %s is of MySQL %s and cannot be restored", want.Base, stored)
+		refusal := fmt.Sprintf("the target needs MySQL %s (backup %s) and cannot be restored", stored, want.Base)
 		if got := k.run(k.drill(target)); !got.Permanent || !strings.Contains(got.Error, refusal) {
 			t.Errorf("got %+v; want a permanent error with %q", got, refusal)
 		}

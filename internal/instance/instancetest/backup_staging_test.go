@@ -134,7 +134,7 @@ func TestStagedRestoreNeverLeavesPartialData(t *testing.T) {
 	wrongKey.IdentityFile = r.w.identityFile()
 	repair := r.corruptLargestSegment()
 	for cause, failing := range map[string]task.Task{"wrong encryption key": wrongKey, "is corrupt": restore} {
-		if got := r.w.startJob(failing).result(); !strings.Contains(got.Error, cause) || !got.Permanent || got.NeedsOtherVolume() {
+		if got := r.w.startJob(failing).result(); !strings.Contains(got.Error, cause) || !got.Permanent || got.NeedsOtherJob(failing.Kind) {
 			t.Errorf("got %+v; want a permanent error with %q", got, cause)
 		}
 		r.expectRefused(all, unverified)

@@ -21,9 +21,10 @@ import (
 type restoreOptions struct {
 	waitOptions
 	tableOptions
-	point       mysqlv1.RecoveryTarget
-	backup, to  string
-	latest, yes bool
+	point        mysqlv1.RecoveryTarget
+	backup, to   string
+	mysqlVersion string
+	latest, yes  bool
 }
 
 // RestoreCommand returns `kubectl mysql restore`.
@@ -39,8 +40,8 @@ still exists another name with --as.
 
 Otherwise the data of the cluster is replaced. The cluster keeps running until the restored data has been verified,
 and then every instance is restarted. With --to, a new cluster is created and the source is not changed. The new
-cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy. For a time or a backup from
-before the last upgrade to another MySQL series, it gets the earlier version.
+cluster has the source's spec, except for spec.backup, spec.import and deletionPolicy. It gets the MySQL series
+of the target. After an upgrade, finding that out needs permission to exec into the archiver's pod.
 
 --backup alone restores the end of that backup. With --time, --gtid or --before-gtid it selects the backup to start
 from. Interrupting the command does not stop the restore.
@@ -66,6 +67,7 @@ that accepts them, and exits with an error, also with --yes.`,
 	flags.StringVar(&o.backup, "backup", "", "Restore this MySQLBackup.")
 	flags.BoolVar(&o.latest, "latest", false, "Restore the latest point in the cluster's storage path.")
 	flags.StringVar(&o.to, "to", "", "Create a new cluster with this name instead of restoring in place.")
+	flags.StringVar(&o.mysqlVersion, "mysql-version", "", "With --to, the version of the new cluster. The default is that of the target.")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Do not ask for confirmation.")
 	o.addFlags(flags)
 	o.addTableFlags(flags)
@@ -78,10 +80,13 @@ that accepts them, and exits with an error, also with --yes.`,
 
 func (o *restoreOptions) check(flags *pflag.FlagSet) error {
 	// An unset shell variable must not turn --to into an in-place restore, or a target into another point.
-	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to", "as"} {
+	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to", "as", "mysql-version"} {
 		if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
 			return fmt.Errorf("--%s is empty; give it a value or omit it", name)
 		}
+	}
+	if o.mysqlVersion != "" && o.to == "" {
+		return errors.New("--mysql-version needs --to")
 	}
 	if o.target() == nil && o.backup == "" && !o.latest {
 		return errors.New("choose what to restore with --time, --gtid, --before-gtid, --backup or --latest")

@@ -7,7 +7,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"time"
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/utils/ptr"
@@ -20,13 +19,8 @@ import (
 
 func restoreToNewCluster(ctx context.Context, s cli.Session, source *mysqlv1.MySQLCluster, o restoreOptions) error {
 	cluster := restoredCluster(source, o)
-	if isEarlier, err := predatesUpgrade(ctx, s, source, o); err != nil {
+	if err := chooseVersion(ctx, s, source, cluster, o); err != nil {
 		return err
-	} else if isEarlier {
-		if cluster.Spec.Version = source.Status.MySQL.PreviousVersion; cluster.Spec.Image != "" {
-			cluster.Spec.Image = source.Status.MySQL.PreviousImage
-		}
-		s.Progress("That point is before the upgrade, so " + o.to + " gets MySQL " + cluster.Spec.Version + ".")
 	}
 	s.MatchVolumeSize(ctx, source, cluster)
 	if err := s.API.Create(ctx, cluster); err != nil {
@@ -42,22 +36,6 @@ func restoreToNewCluster(ctx context.Context, s cli.Session, source *mysqlv1.MyS
 			return state
 		},
 	})
-}
-
-// predatesUpgrade is false for a GTID, whose time only the restore finds out.
-func predatesUpgrade(ctx context.Context, s cli.Session, source *mysqlv1.MySQLCluster, o restoreOptions) (bool, error) {
-	data := ptr.Deref(source.Status.MySQL, mysqlv1.MySQLStatus{})
-	if data.PreviousVersion == "" {
-		return false, nil
-	} else if o.backup == "" {
-		at, err := time.Parse(time.RFC3339, o.point.Time)
-		return err == nil && at.Before(spec.TimeOf(data.UpgradeTime)), nil
-	}
-	var backup mysqlv1.MySQLBackup
-	if err := s.API.Get(ctx, s.Key(o.backup), &backup); err != nil {
-		return false, fmt.Errorf("read MySQLBackup %s: %w", o.backup, err)
-	}
-	return backup.Spec.MySQLClusterRef.Name == source.Name && spec.PredatesUpgrade(source, &backup), nil
 }
 
 // restoredCluster returns a cluster like source that starts from its backups. A copy is often temporary, so it takes no

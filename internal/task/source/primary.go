@@ -34,6 +34,8 @@ type Primary struct {
 	Purged gtid.Set
 	// Variables are those that affect stored data.
 	Variables map[string]string
+	// Version is that of MySQL, without what a distribution appends.
+	Version string
 }
 
 // OpenPrimary returns the open primary of the highest epoch that any instance reports. It tries once, and returns
@@ -122,14 +124,15 @@ func (s *Session) query(ctx context.Context) (primary Primary, open bool, err er
 	ctx, cancel := context.WithTimeout(ctx, readTimeout)
 	defer cancel()
 	// gtid_purged is evaluated before gtid_executed, so that it is a subset.
-	const query = `SELECT @@GLOBAL.super_read_only, @@GLOBAL.offline_mode,
+	const query = `SELECT @@GLOBAL.super_read_only, @@GLOBAL.offline_mode, SUBSTRING_INDEX(@@version, '-', 1),
 		@@GLOBAL.gtid_purged, @@GLOBAL.gtid_executed, `
 	var purged, executed, variables []byte
 	var readOnly, offline bool
-	if err := s.conn.QueryRowContext(ctx, query+s.variables).Scan(&readOnly, &offline, &purged, &executed, &variables); err != nil {
+	primary = Primary{Instance: s.instance, Epoch: s.epoch}
+	err = s.conn.QueryRowContext(ctx, query+s.variables).Scan(&readOnly, &offline, &primary.Version, &purged, &executed, &variables)
+	if err != nil {
 		return Primary{}, false, fmt.Errorf("%w %s: %w", ErrSessionLost, s.instance.Name, err)
 	}
-	primary = Primary{Instance: s.instance, Epoch: s.epoch}
 	err = errors.Join(primary.Purged.UnmarshalText(purged), primary.Executed.UnmarshalText(executed),
 		json.Unmarshal(variables, &primary.Variables))
 	return primary, !offline && (!readOnly || s.follows), err

@@ -31,6 +31,8 @@ type Attempt struct {
 	Stored bool
 	// Build describes the pod if the Job has to be created. It may return NotStarted. If it is nil, Run only observes.
 	Build func() (backuppod.Pod, error)
+	// Images lets a Job restart on the MySQL series of its target. With the zero value it fails instead.
+	Images backuppod.Images
 }
 
 // AttemptOf names an attempt. run tells the runs of an owner apart, and defaults to its UID. Each of its values must be
@@ -67,7 +69,7 @@ func (r Runner) Run(ctx context.Context, a Attempt, now time.Time) (Observation,
 	}
 	switch {
 	case err == nil:
-		return r.poll(ctx, job, now)
+		return r.poll(ctx, job, a.Images, now)
 	case !apierrors.IsNotFound(err):
 		return Observation{}, fmt.Errorf("get Job %s: %w", a.Name, err)
 	case a.Stored:
@@ -140,10 +142,12 @@ func started(job *batchv1.Job, err error) (Observation, error) {
 	return Observation{Waiting: "the pod has not been created"}, nil
 }
 
-func (r Runner) poll(ctx context.Context, job *batchv1.Job, now time.Time) (Observation, error) {
+func (r Runner) poll(ctx context.Context, job *batchv1.Job, images backuppod.Images, now time.Time) (Observation, error) {
 	o, err := r.observeCurrent(ctx, job)
 	switch {
 	case err != nil:
+	case o.Status.NeedsVersion != "":
+		o, err = r.followVersion(ctx, job, o, images)
 	case o.Status.NeedsSnapshot != nil || backuppod.Snapshots(job.Spec.Template.ObjectMeta).Mounted != "":
 		o, err = r.followSnapshot(ctx, job, o, now)
 	case !o.Finished:

@@ -24,6 +24,16 @@ type Query struct {
 	Table    string `json:"table,omitempty"`
 	// Limit is the length of each list.
 	Limit int `json:"limit"`
+	// Point asks for Listing.MySQLVersion instead of changes.
+	Point *Point `json:"point,omitempty"`
+}
+
+// Point is the target of a restore. The zero value is the latest point.
+type Point struct {
+	SnapshotID string    `json:"snapshotID,omitempty"`
+	Time       time.Time `json:"time,omitzero"`
+	GTID       string    `json:"gtid,omitempty"`
+	BeforeGTID string    `json:"beforeGTID,omitempty"`
 }
 
 // Object is a database, or an object in it.
@@ -57,6 +67,8 @@ type Listing struct {
 	Transactions int64     `json:"transactions"`
 	First        time.Time `json:"first,omitzero"`
 	Last         time.Time `json:"last,omitzero"`
+	// MySQLVersion is the version on which Query.Point is restored.
+	MySQLVersion string `json:"mysqlVersion,omitempty"`
 	// Warnings name what could not be searched.
 	Warnings []string `json:"warnings,omitempty"`
 }
