@@ -27,7 +27,7 @@ func (e VersionError) Error() string {
 func (e VersionError) Unwrap() error { return RefusalError{Message: e.Error()} }
 
 func adviseVersion(v version.MySQL) string {
-	return fmt.Sprintf("restore it into a new cluster with version %[1]s (`kubectl mysql restore --to NEW --mysql-version %[1]s`)", v)
+	return fmt.Sprintf("restore it into a new cluster with version %[1]s (`kubectl mysql restore --to NEW --version %[1]s`)", v)
 }
 
 // OtherSeriesAdvice returns the remedy for binlogs that a server cannot apply, if another series wrote them. Otherwise

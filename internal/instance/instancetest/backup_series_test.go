@@ -176,11 +176,17 @@ func TestBackupRestoresEveryPointAcrossAnUpgradeAndAReturn(t *testing.T) {
 			t.Errorf("the version of %s is %q, %v; want %s", point.gtid, got.MySQLVersion, err, want)
 		}
 	}
-	w.expectRestores(laterSeries, unbacked)
 	w.expectRestores(laterSeries, returned)
 	w.expectRestores(earlierSeries, during)
 	if got := w.k.restoreInPlace(task.Restore{GTID: returned.gtid}); got.SnapshotID != "last" || got.Warning != "" {
 		t.Errorf("the point after the return: %+v", got)
 	}
 	w.admin("db-0").expect(cascadeRows, returned.rows)
+
+	k := w.on(laterSeries)
+	w.instances["db-0"].setup.Paths.Mysqld = filepath.Join(w.bin, "mysqld")
+	if got := k.restoreInPlace(task.Restore{GTID: unbacked.gtid}); got.SnapshotID != "last" || got.Warning != "" {
+		t.Errorf("the point before the first backup of the new series: %+v", got)
+	}
+	w.admin("db-0").expect(cascadeRows, unbacked.rows)
 }

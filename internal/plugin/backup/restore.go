@@ -67,7 +67,7 @@ that accepts them, and exits with an error, also with --yes.`,
 	flags.StringVar(&o.backup, "backup", "", "Restore this MySQLBackup.")
 	flags.BoolVar(&o.latest, "latest", false, "Restore the latest point in the cluster's storage path.")
 	flags.StringVar(&o.to, "to", "", "Create a new cluster with this name instead of restoring in place.")
-	flags.StringVar(&o.mysqlVersion, "mysql-version", "", "With --to, the version of the new cluster. The default is that of the target.")
+	flags.StringVar(&o.mysqlVersion, "version", "", "With --to, the version of the new cluster. The default is that of the target.")
 	flags.BoolVarP(&o.yes, "yes", "y", false, "Do not ask for confirmation.")
 	o.addFlags(flags)
 	o.addTableFlags(flags)
@@ -80,13 +80,13 @@ that accepts them, and exits with an error, also with --yes.`,
 
 func (o *restoreOptions) check(flags *pflag.FlagSet) error {
 	// An unset shell variable must not turn --to into an in-place restore, or a target into another point.
-	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to", "as", "mysql-version"} {
+	for _, name := range []string{"time", "gtid", "before-gtid", "backup", "to", "as", "version"} {
 		if flag := flags.Lookup(name); flag.Changed && flag.Value.String() == "" {
 			return fmt.Errorf("--%s is empty; give it a value or omit it", name)
 		}
 	}
 	if o.mysqlVersion != "" && o.to == "" {
-		return errors.New("--mysql-version needs --to")
+		return errors.New("--version needs --to")
 	}
 	if o.target() == nil && o.backup == "" && !o.latest {
 		return errors.New("choose what to restore with --time, --gtid, --before-gtid, --backup or --latest")

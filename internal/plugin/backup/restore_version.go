@@ -21,7 +21,7 @@ func chooseVersion(ctx context.Context, s cli.Session, source, copied *mysqlv1.M
 	if o.mysqlVersion != "" {
 		wanted, err := version.ParseMySQL(o.mysqlVersion)
 		if err != nil {
-			return fmt.Errorf("--mysql-version: %w", err)
+			return fmt.Errorf("--version: %w", err)
 		}
 		server, image := spec.ServerFor(source, wanted)
 		if server != wanted.String() {

@@ -32,8 +32,8 @@ func TestRestoredClusterGetsTheVersionOfItsTarget(t *testing.T) {
 		{"--time 2020-01-01T00:00:00Z", "", "8.4.2 own:earlier"},
 		{"--time 2020-01-01T00:00:00Z", "9.7.4", "9.7.4 own:later"},
 		{"--backup b", "", "8.0.40 "},
-		{"--latest --mysql-version 8.4.2", "9.7.4", "8.4.2 own:earlier"},
-		{"--latest --mysql-version 8.4.0", "9.7.4", "8.4.0 "},
+		{"--latest --version 8.4.2", "9.7.4", "8.4.2 own:earlier"},
+		{"--latest --version 8.4.0", "9.7.4", "8.4.0 "},
 	} {
 		c, pod := plugintest.BackedUp(), plugintest.NewPod("orders-archiver-x", "uid", corev1.ConditionTrue)
 		c.Spec.Version, c.Spec.Image = "9.7.4", "own:later"

@@ -1218,6 +1218,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: labelSelector
       type:
         scalar: string
+    - name: mysqlVersion
+      type:
+        scalar: string
     - name: observedGeneration
       type:
         scalar: numeric

@@ -41,6 +41,8 @@ type MySQLBackupStatusApplyConfiguration struct {
 	Timeline *string `json:"timeline,omitempty"`
 	// donor is the instance that a full backup was taken from.
 	Donor *string `json:"donor,omitempty"`
+	// mysqlVersion is the version of MySQL that the backup is of. Give it to a cluster that restores the backup.
+	MySQLVersion *string `json:"mysqlVersion,omitempty"`
 	// completedReplicas is the number of complete copies.
 	CompletedReplicas *int32 `json:"completedReplicas,omitempty"`
 	// labelSelector selects the pods of the backup (for /scale).
@@ -158,6 +160,14 @@ func (b *MySQLBackupStatusApplyConfiguration) WithTimeline(value string) *MySQLB
 // If called multiple times, the Donor field is set to the value of the last call.
 func (b *MySQLBackupStatusApplyConfiguration) WithDonor(value string) *MySQLBackupStatusApplyConfiguration {
 	b.Donor = &value
+	return b
+}
+
+// WithMySQLVersion sets the MySQLVersion field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the MySQLVersion field is set to the value of the last call.
+func (b *MySQLBackupStatusApplyConfiguration) WithMySQLVersion(value string) *MySQLBackupStatusApplyConfiguration {
+	b.MySQLVersion = &value
 	return b
 }
 
