@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:20b6d18116dc931b82904537e7ef532f761abc8d883e2695f141abec021db2d7
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:62d5079d94c56b1ebaa7e2664f06afc158e4bbb0b21df32d91ce5eb334c8d6b9
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:20b6d18116dc931b82904537e7ef532f761abc8d883e2695f141abec021db2d7
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:62d5079d94c56b1ebaa7e2664f06afc158e4bbb0b21df32d91ce5eb334c8d6b9
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -151,8 +151,8 @@ func (p planner) best(h History, set gtid.Set) (_ version.MySQL, restore Restore
 	return p.request.Server, restore, err
 }
 
-// acrossReturn moves the index of the oldest full backup that is kept. If the cluster has gone back to an earlier series
-// after that backup, the points of that series need one of their own.
+// acrossReturn moves the index of the oldest full backup that is kept. If the cluster has gone back to an earlier
+// series after that backup, the points of that series need one of their own.
 func (h History) acrossReturn(full []Manifest, oldest int) int {
 	if oldest < 0 {
 		return oldest

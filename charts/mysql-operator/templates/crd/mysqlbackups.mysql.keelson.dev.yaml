@@ -350,6 +350,11 @@ spec:
                 description: labelSelector selects the pods of the backup (for /scale).
                 maxLength: 512
                 type: string
+              mysqlVersion:
+                description: mysqlVersion is the version of MySQL that the backup
+                  is of. Give it to a cluster that restores the backup.
+                maxLength: 64
+                type: string
               observedGeneration:
                 description: observedGeneration is the generation of the spec that
                   this status describes.
