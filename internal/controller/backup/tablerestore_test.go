@@ -132,7 +132,8 @@ func TestTableRestoreRestartsOnTheSeriesOfItsTarget(t *testing.T) {
 	if image := job.Spec.Template.Spec.Containers[0].Image; image != "own:earlier" || e.undo().Status.Attempts != 1 {
 		t.Fatalf("the Job has the image %s, and the status is %+v", image, e.undo().Status)
 	}
-	e.end(task.KindTables, refusal) // the tag has moved to another series
+	e.must(e.api.Delete(t.Context(), get(e.env, job.Name, &corev1.Pod{}))) // as the garbage collector would
+	e.end(task.KindTables, refusal)                                        // the tag has moved to another series
 	e.wantUndo(mysqlv1.OperationFailed, mysqlv1.ReasonRestoreFailed, "it needs 8.4.0")
 }
 
