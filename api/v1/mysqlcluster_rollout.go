@@ -101,6 +101,10 @@ type RolloutStatus struct {
 	// +optional
 	OperatorUpgrade *OperatorUpgradeStatus `json:"operatorUpgrade,omitempty"`
 
+	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end.
+	// +optional
+	WayBack *WayBackStatus `json:"wayBack,omitempty"`
+
 	// revisions holds the content of the revisions that this status or a pod refers to.
 	// +listType=atomic
 	// +kubebuilder:validation:MaxItems=32

@@ -33,6 +33,13 @@ type UpdateStrategySpec struct {
 	// +optional
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
 
+	// wayBack is how long one replica keeps the earlier MySQL series after an upgrade, from 0s to 720h. Reverting the
+	// version meanwhile returns to that series with every write. The default is 24h; 0s ends the way back. It needs
+	// three instances. See docs/upgrades.md.
+	// +kubebuilder:validation:XValidation:rule="duration(self) >= duration('0s') && duration(self) <= duration('720h')",message="wayBack must be between 0s and 720h, for example 48h"
+	// +optional
+	WayBack *metav1.Duration `json:"wayBack,omitempty"`
+
 	// window restricts automatic restarts to a maintenance window. Rollbacks and requested restarts do not wait for it.
 	// +optional
 	Window *MaintenanceWindow `json:"window,omitzero"`

@@ -6,7 +6,7 @@ import metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 // MySQLStatus describes the MySQL server that owns the cluster's data: the one that last ran as the primary.
 type MySQLStatus struct {
-	// version is its version. During an upgrade it changes with the switchover, after which there is no way back.
+	// version is its version. During an upgrade it changes with the switchover, and again with a return.
 	// +kubebuilder:validation:MaxLength=32
 	// +optional
 	Version string `json:"version,omitempty"`

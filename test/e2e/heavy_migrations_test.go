@@ -5,36 +5,77 @@
 package e2e
 
 import (
+	"flag"
 	"net"
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/testing/legacy"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-// During the upgrade, replicas on 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to.
-func TestHeavyUpgradeFrom84To97(t *testing.T) {
-	needsVersions(t, "8.4.2", "9.7.4")
+var wayBackTime = flag.Duration("heavy.wayback", 5*time.Minute, "how long the heavy workload runs between an upgrade and its return")
+
+// Replicas on 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to. Then 8.4 applies the
+// binlog of 9.7, which has them.
+func TestHeavyUpgradeFrom84To97(t *testing.T) { upgradesAndReturns(t, "8.4.2", "9.7.4", "hosts") }
+
+func TestHeavyUpgradeFrom80To84(t *testing.T) { upgradesAndReturns(t, "8.0.32", "8.4.2", "") }
+
+func upgradesAndReturns(t *testing.T, earlier, later, finding string) {
+	needsVersions(t, earlier, later)
 	c := manifest(t, namespace(t), "heavy")
-	c.Spec.Version = "8.4.2"
-	l := createLoaded(t, c)
+	c.Spec.Version = earlier
+	l := createLoaded(t, c).throughRouter(t)
 	// The workload has no update that cascades through two levels, because MySQL 9.7.4 refuses it from a client.
 	l.app.write(t, `CREATE TABLE sites (id INT PRIMARY KEY);
 		CREATE TABLE racks (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site) REFERENCES sites (id) ON UPDATE CASCADE);
 		CREATE TABLE hosts (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site, n) REFERENCES racks (site, n) ON UPDATE CASCADE);
 		INSERT INTO sites VALUES (1); INSERT INTO racks VALUES (1, 1), (1, 2); INSERT INTO hosts SELECT * FROM racks`)
-	l.underLoad(t, func(*framework.Load) {
-		mergePatch(t, c.DeepCopy(), `{"spec":{"version":"9.7.4","updateStrategy":{"primary":"Supervised"}}}`)
-		acceptFindings(t, c, "hosts")
-		upgradeReplicas(t, c, "9.7.4")
+	l.underLoad(t, func(load *framework.Load) {
+		mergePatch(t, c.DeepCopy(), `{"spec":{"version":"`+later+`","updateStrategy":{"primary":"Supervised"}}}`)
+		if finding != "" {
+			acceptFindings(t, c, finding)
+		}
+		upgradeReplicas(t, c, later)
 		l.app.write(t, "UPDATE sites SET id = 2")
-		mergePatch(t, c.DeepCopy(), `{"spec":{"updateStrategy":{"primary":null}}}`)
-		runsVersion(t, l.c, "9.7.4", 1)
+		clients, err := env.Requests(t.Context(), l.app.Container, "-host", l.app.loadHost)
+		must(t, err)
+		defer func() { must(t, clients.Stop(t.Context())) }()
+		var upgraded *mysqlv1.MySQLCluster
+		switchover := failsNoRequest(t, clients, func() {
+			mergePatch(t, c.DeepCopy(), `{"spec":{"updateStrategy":{"primary":null}}}`)
+			upgraded, _ = keepsWayBack(t, l.c, earlier, later)
+		})
+		for end := time.Now().Add(*wayBackTime); time.Now().Before(end); {
+			must(t, load.Flows(guarded(t)))
+			if w := read(t, c).Status.Rollout.WayBack; w.Ended != "" {
+				t.Fatalf("the way back has ended: %s", w.Ended)
+			}
+		}
+		back := failsNoRequest(t, clients, func() { returnTo(t, upgraded, earlier) })
+		t.Logf("the write gap of the return was %s, and that of the switchover %s", back, switchover)
+		// The others still have the rows that the later series wrote, which their clones are about to replace.
+		failsNoRequest(t, clients, func() { runsVersion(t, upgraded, earlier, 1) })
 	})
 	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")
+}
+
+// failsNoRequest returns the write gap during a function.
+func failsNoRequest(t *testing.T, clients *framework.Requests, during func()) time.Duration {
+	t.Helper()
+	before, err := clients.Settle(guarded(t))
+	must(t, err)
+	during()
+	got, err := clients.Settle(guarded(t))
+	must(t, err)
+	if len(before.Errors)+len(got.Errors) > 0 {
+		t.Errorf("requests have failed: %v before, and %v meanwhile", before.Errors, got.Errors)
+	}
+	return got.Gap
 }
 
 // The workload moves from the source to the cluster. It runs no DDL, which would restart the copy. It has a think

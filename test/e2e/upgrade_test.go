@@ -64,7 +64,8 @@ func versionIsRefused(t *testing.T, object client.Object, version, want string) 
 	}
 }
 
-// runsVersion waits until every instance is in sync and runs the version, and checks the number of primary changes.
+// runsVersion waits until every instance is in sync and runs the version, except one that keeps the way back. It checks
+// the number of primary changes.
 func runsVersion(t *testing.T, before *mysqlv1.MySQLCluster, version string, switchovers int64) *mysqlv1.MySQLCluster {
 	t.Helper()
 	var now *mysqlv1.MySQLCluster
@@ -72,7 +73,9 @@ func runsVersion(t *testing.T, before *mysqlv1.MySQLCluster, version string, swi
 		now = read(t, before)
 		r := now.Status.Rollout
 		if now.Status.ObservedGeneration != now.Generation || r == nil || r.WaitingFor != "" ||
-			slices.ContainsFunc(now.Status.Instances, func(i mysqlv1.InstanceStatus) bool { return i.Version != version }) {
+			slices.ContainsFunc(now.Status.Instances, func(i mysqlv1.InstanceStatus) bool {
+				return i.Version != version && i.Name != now.Status.WayBack().Instance
+			}) {
 			if r != nil && r.FailedRevision != "" && now.Spec.Version == version && now.Status.ObservedGeneration == now.Generation {
 				t.Fatalf("the update failed: %s", r.Failure)
 			}
@@ -158,12 +161,13 @@ func TestUpgradeFrom80To97(t *testing.T) {
 		mustLocal(t, c.Namespace, c.Status.HA.Primary, "ALTER USER legacy IDENTIFIED WITH caching_sha2_password BY 'x'")
 		c = runsVersion(t, c, "8.4.2", 1)
 		isBackedUpAround(t, c, begun)
-		versionIsRefused(t, flat, "8.0.32", "cannot be downgraded")
+		becomes(t, c, time.Minute, wayBackKept)
 
 		begun = time.Now()
 		must(t, patchVersion(t, flat, "9.7.4"))
 		c = runsVersion(t, c, "9.7.4", 1)
 		isBackedUpAround(t, c, begun)
+		versionIsRefused(t, flat, "8.0.32", "cannot be lowered")
 	})
 	equalSets(t, c)
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})

@@ -232,6 +232,8 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.UpdateStrategySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("VerificationStatus"):
 		return &apiv1.VerificationStatusApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("WayBackStatus"):
+		return &apiv1.WayBackStatusApplyConfiguration{}
 
 	}
 	return nil

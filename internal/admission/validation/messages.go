@@ -23,7 +23,7 @@ const (
 	messageMaxCatchUpTime    = "maxCatchUpTime must be between 2s and 10m, for example 5s"
 	messageSwitchoverTimeout = "timeout must be between 1s and 10m, for example 5s"
 
-	messageSeriesChange    = "the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it"
+	messageSeriesChange    = "the MySQL series of a running cluster can be raised one step at a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be lowered below it unless the condition WayBack offers that"
 	messageBootstrapChange = "bootstrap cannot be changed after the cluster is created; create databases and users with SQL"
 )
 

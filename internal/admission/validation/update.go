@@ -23,9 +23,10 @@ const (
 
 // validateUpdateStrategy checks spec.updateStrategy.
 func validateUpdateStrategy(s *mysqlv1.UpdateStrategySpec, path *field.Path) field.ErrorList {
-	const day, week, shortestTimeout = 24 * time.Hour, 168 * time.Hour, 30 * time.Second
+	const day, week, month, shortestTimeout = 24 * time.Hour, 168 * time.Hour, 720 * time.Hour, 30 * time.Second
 	errs := slices.Concat(
 		validateDuration(s.Soak, 0, day, path.Child("soak"), messageSoak),
+		validateDuration(s.WayBack, 0, month, path.Child("wayBack"), messageWayBack),
 		validateDuration(s.Timeout, shortestTimeout, day, path.Child("timeout"), messageUpdateTimeout),
 	)
 	if s.Window == nil {

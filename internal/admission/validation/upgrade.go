@@ -27,10 +27,14 @@ func warnOfSeriesUpgrade(old, updated *mysqlv1.MySQLCluster) []string {
 	data, started := DataVersion(old)
 	to, known := RequestedVersion(&updated.Spec)
 	if !started || !known || !to.Upgrades(data) || Series(&old.Spec) == to.Series() {
-		return nil
+		return warnOfLostWayBack(old, updated)
 	}
-	warning := "spec.version: the upgrade from MySQL " + data.Series() + " to " + to.Series() +
-		" cannot be undone once an upgraded instance is the primary, also through kubectl mysql promote"
+	warning := "spec.version: the upgrade from MySQL " + data.Series() + " to " + to.Series()
+	if why := WhyNoWayBack(&updated.Spec); why != "" {
+		warning += " cannot be undone once an upgraded instance is the primary, because " + why
+	} else {
+		warning += " can be undone only while the condition WayBack is True, for up to " + updated.Spec.UpdateStrategy.WayBackPeriod().String()
+	}
 	if _, enabled := backupspec.ForCluster(updated); !enabled {
 		warning += "; no backup is taken first, because spec.backup is not set"
 	}
@@ -70,7 +74,7 @@ func DataVersion(c *mysqlv1.MySQLCluster) (v version.MySQL, ok bool) {
 func validateVersionChange(old, updated *mysqlv1.MySQLCluster, spec *field.Path) field.ErrorList {
 	from, fromKnown := RequestedVersion(&old.Spec)
 	to, toKnown := RequestedVersion(&updated.Spec)
-	if !toKnown || from == to {
+	if !toKnown || from == to || to.Series() == old.Status.WayBack().Series {
 		return nil
 	}
 	path, value := spec.Child("version"), updated.Spec.Version

@@ -49,7 +49,7 @@ func AwaitsBacklog(v View) bool {
 	replicas, _ := eligibleReplicas(v, r)
 	return slices.ContainsFunc(replicas, func(i Instance) bool {
 		d := v.delayOf(r, i)
-		return d == delayBacklog || d == delayEndedStatement
+		return i.Withheld == "" && (d == delayBacklog || d == delayEndedStatement)
 	})
 }
 
@@ -96,9 +96,13 @@ func (d delay) refusal(primary, target string) string {
 func (v View) whyNoTarget(primary Report) string {
 	first := delayBacklog
 	replicas, _ := eligibleReplicas(v, primary)
-	if replicas = slices.DeleteFunc(replicas, v.withholds); len(replicas) == 0 {
+	if !slices.ContainsFunc(replicas, func(i Instance) bool { return v.whyWithheld(i) == "" }) {
+		if at := slices.IndexFunc(replicas, func(i Instance) bool { return !i.Differs }); at >= 0 {
+			return replicas[at].Withheld
+		}
 		return "the data of the replicas differs from the primary's; see the condition ReplicasVerified"
 	}
+	replicas = slices.DeleteFunc(replicas, func(i Instance) bool { return v.whyWithheld(i) != "" })
 	for _, i := range replicas {
 		first = min(first, v.delayOf(primary, i))
 	}

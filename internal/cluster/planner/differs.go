@@ -33,9 +33,15 @@ func (v View) isReplaced(i Instance) bool {
 // needsClone reports whether an instance will not replicate with its current data.
 func (v View) needsClone(i Instance) bool { return broken(i) || v.isReplaced(i) }
 
-// withholds reports whether a switchover would make differing rows the truth without need, and without being asked to.
-func (v View) withholds(i Instance) bool {
+// whyWithheld returns why a switchover does not choose an instance without need and without being forced to, or "". It
+// would make differing rows the truth, for example.
+func (v View) whyWithheld(i Instance) string {
 	p, r, _ := v.primary()
-	request, asked := v.promotionRequest()
-	return i.Differs && !terminating(p, r) && (!asked || !request.Force)
+	switch request, asked := v.promotionRequest(); {
+	case terminating(p, r) || asked && request.Force:
+		return ""
+	case i.Differs:
+		return i.whyDiffers() + "; if its data is the right one, add --force"
+	}
+	return i.Withheld
 }

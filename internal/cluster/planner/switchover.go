@@ -191,8 +191,8 @@ func switchoverTargets(v View, primary Report) (targets []Instance, refused map[
 		if d := v.delayOf(primary, i); d != noDelay {
 			refused[i.Name] = d.refusal(v.HA.Primary, i.Name)
 		}
-		if v.withholds(i) {
-			refused[i.Name] = i.whyDiffers() + "; if its data is the right one, add --force"
+		if why := v.whyWithheld(i); why != "" {
+			refused[i.Name] = why
 		}
 		return refused[i.Name] != ""
 	})

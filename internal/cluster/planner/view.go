@@ -213,6 +213,8 @@ type Instance struct {
 	Gone bool
 	// LastResort is true if an equally good candidate should become the primary instead.
 	LastResort bool
+	// Withheld is why a switchover may choose it only for a terminating primary or by force, or is empty.
+	Withheld string
 	// Differs is true if its rows are known to differ from the primary's, and Repair if it is to be re-cloned for that.
 	Differs, Repair bool
 	// CloneGroup is equal for instances that can be cloned from each other. Empty matches every group.

@@ -88,11 +88,11 @@ func ServicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguratio
 		WithTargetPort(intstr.FromString(name))
 }
 
-// anyInstance selects by a label of the operator only while a replica differs. Otherwise a recreated pod gets reads
-// also while the operator is down.
+// anyInstance selects by a label of the operator only while a replica differs or keeps an earlier series. Otherwise a
+// recreated pod gets reads also while the operator is down.
 func anyInstance(cluster *mysqlv1.MySQLCluster) map[string]string {
 	selector := Selector(cluster)
-	if len(cluster.Status.Differences()) > 0 || cluster.Status.SiteDiffers() {
+	if len(cluster.Status.Differences()) > 0 || cluster.Status.SiteDiffers() || cluster.Status.WayBack().Series != "" {
 		selector[naming.LabelRows] = naming.RowsTrusted
 	}
 	return selector

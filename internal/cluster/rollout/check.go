@@ -79,7 +79,7 @@ func checkStored(v View, step Step, want Wait) error {
 func checkUpdate(v View, step Step) error {
 	i, p := v.instance(step.Instance), v.Update.Progress
 	switch {
-	case v.Update.Template != p.Goal():
+	case v.Update.Template != i.InPlaceOf(p.Goal()):
 		return errors.New("the pod template has another revision")
 	case i.PVCTerminating && !mayDiscardData(v, p, i):
 		return fmt.Errorf("the data of %s would be deleted with its pod", i.Name)

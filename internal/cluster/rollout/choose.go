@@ -85,15 +85,16 @@ func (v View) isManual(p Progress) bool {
 }
 
 // candidate returns the next instance: a broken one, then one that needs only to be verified, then the replicas from
-// the highest ordinal down, and the primary last.
+// the highest ordinal down, one that stays behind, and the primary last.
 func candidate(v View, p Progress, todo []Instance) (Instance, bool) {
 	order := v.matching(func(i Instance) bool { return needsRepair(v, p, i) })
 	order = append(order, v.matching(func(i Instance) bool { return needsVerification(v, p, i) })...)
 	for _, i := range slices.Backward(todo) {
-		if i.Name != v.Primary {
+		if i.Name != v.Primary && !i.staysBehind() {
 			order = append(order, i)
 		}
 	}
+	order = append(order, v.matching(func(i Instance) bool { return i.staysBehind() && p.needsUpdate(i) })...)
 	if order = append(order, todo...); len(order) == 0 {
 		return Instance{}, false
 	}
@@ -103,7 +104,7 @@ func candidate(v View, p Progress, todo []Instance) (Instance, bool) {
 // needsVerification reports whether an instance has the goal but has yet to prove it: as the canary, or in its check.
 func needsVerification(v View, p Progress, i Instance) bool {
 	unproven := p.Phase == PhaseCanary || !p.isProven() || i.Name == v.Update.Checks.Replica.Instance
-	return unproven && i.Pod.Exists && !i.Pod.Terminating && !p.needsUpdate(i)
+	return unproven && i.Pod.Exists && !i.Pod.Terminating && !p.needsUpdate(i) && !i.staysBehind()
 }
 
 // begin starts the step of an instance.

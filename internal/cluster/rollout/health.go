@@ -53,7 +53,7 @@ func needsRepair(v View, p Progress, i Instance) bool {
 	if !i.Pod.Exists {
 		return !p.isProven() && i.PodAge >= creationGrace
 	}
-	if p.changesOnlyManager() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || mayBeLastCandidate(v, i) {
+	if p.changesOnlyManager() || !p.needsUpdate(i) || !isDown(v, i) || i.Cloning || i.Misplaced || mayBeLastCandidate(v, i) {
 		return false
 	}
 	return isAbandoned(v, p, i) || isFailing(v, i)
@@ -68,7 +68,7 @@ func isFailing(v View, i Instance) bool {
 
 // isAbandoned reports whether an instance is down with a revision that has failed or was replaced before it was proven.
 func isAbandoned(v View, p Progress, i Instance) bool {
-	unwanted := i.Pod.Revision != p.LastGood && i.Pod.Revision != p.Goal() || p.Manager.reverts(i.Pod)
+	unwanted := i.Pod.Revision != i.InPlaceOf(p.LastGood) && i.Pod.Revision != i.InPlaceOf(p.Goal()) || p.Manager.reverts(i.Pod)
 	return i.Pod.Exists && isDown(v, i) && unwanted
 }
 

@@ -33,6 +33,8 @@ const (
 	ReasonCannotStart Reason = "CannotStart"
 	// ReasonNodeNotReady means that the pod is down on a node that starts no containers.
 	ReasonNodeNotReady Reason = "NodeNotReady"
+	// ReasonWayBack means that the instance of a way back needs a pod of another series.
+	ReasonWayBack Reason = "WayBack"
 	// ReasonRequested means that the user requested the restart.
 	ReasonRequested Reason = "Requested"
 	// ReasonUpdate means that the instance is the current one of a rolling update.

@@ -58,6 +58,7 @@ type Progress struct {
 	RestartPods                []string
 	Pending                    []string
 	Manager                    ManagerUpdate
+	WayBack                    WayBack
 	Current
 }
 
@@ -89,7 +90,8 @@ func (p Progress) Equal(o Progress) bool {
 		return []string{p.Revision, p.LastGood, p.Failed, p.Failure, p.Warning, string(p.Phase), p.RestartRequest}
 	}
 	return slices.Equal(names(p), names(o)) && p.Requested == o.Requested && p.inUTC() == o.inUTC() &&
-		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending) && p.Manager.equal(o.Manager)
+		slices.Equal(p.RestartPods, o.RestartPods) && slices.Equal(p.Pending, o.Pending) && p.Manager.equal(o.Manager) &&
+		p.WayBack.inUTC() == o.WayBack.inUTC()
 }
 
 func (c Current) inUTC() Current {
@@ -99,7 +101,7 @@ func (c Current) inUTC() Current {
 
 // needsUpdate reports whether an instance has a pod that is not at the goal, or that must be recreated anyway.
 func (p Progress) needsUpdate(i Instance) bool {
-	return i.Pod.Exists && (i.Pod.Revision != p.Goal() || i.Pod.Applying || p.mustRecreate(i.Pod))
+	return i.Pod.Exists && (i.Pod.Revision != i.InPlaceOf(p.Goal()) || i.Pod.Applying || p.mustRecreate(i.Pod))
 }
 
 // mustRecreate reports whether a pod must be recreated whatever its revision.

@@ -29,6 +29,8 @@ func nextRecreate(v View) Step {
 		case !mayRecreate(v, i):
 		case isStranded(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonNodeNotReady}
+		case mayReplaceMisplaced(v, i):
+			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonWayBack}
 		case isOutdated(p, i) && cannotStart(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonCannotStart}
 		}

@@ -19,6 +19,10 @@ func awaitSwitchover(v View, p Progress, i Instance) Progress {
 	if what, _ := blocker(v, p, i); what != "" || !p.needsUpdate(i) || !needsSwitchover(v, p, i) || v.isManual(p) {
 		return p.released()
 	}
+	return reportSwitchover(v, p, i)
+}
+
+func reportSwitchover(v View, p Progress, i Instance) Progress {
 	overdue := v.isOverdue(p)
 	if overdue {
 		p.Stalled, p.Deadline = true, v.after(switchoverRetry)
@@ -52,7 +56,7 @@ func replacePod(v View, p Progress, i Instance) (Progress, Step) {
 		p.Stalled = true
 		p.Message = "the pod of " + i.Name + " could not be deleted yet; check the StatefulSet and the operator's log"
 	}
-	if v.Update.Template != p.Goal() || p.Manager.awaitsTemplate(i.Pod) {
+	if v.Update.Template != i.InPlaceOf(p.Goal()) || p.Manager.awaitsTemplate(i.Pod) {
 		return p, Step{}
 	}
 	return p, Step{Action: ActionUpdate, Instance: i.Name, Reason: ReasonUpdate}
@@ -115,6 +119,8 @@ func awaitCheck(v View, p Progress, check ReplicaCheck) Progress {
 // soak ends the step of a healthy instance, or for a canary waits until it has stayed healthy.
 func soak(v View, p Progress, i Instance) Progress {
 	switch {
+	case i.staysBehind():
+		return p.released()
 	case p.Phase == PhaseCanary:
 		strategy := v.Update.Strategy
 		if p.SoakEnd.IsZero() { // only once, so that a canary that keeps dropping out times out

@@ -23,6 +23,9 @@ type Update struct {
 	ManagerImage string
 	// Superseding is the revision of the primary if new pods could not use its data with the last good revision.
 	Superseding string
+	// WayBack is the state of the way back to store, and Returning is true while the spec asks to take it.
+	WayBack   WayBack
+	Returning bool
 	// Healthy is true if the planner has nothing to do.
 	Healthy bool
 	// SwitchoverWait is why the planner does not begin the update's switchover, or empty.
@@ -73,8 +76,10 @@ type ReplicaCheck struct {
 }
 
 // TemplateRevision returns the revision that new pods must get. The StatefulSet has one template for all pods, so an
-// unproven revision is in it only while the canary's pod, and no other, is being recreated.
-func TemplateRevision(v View) string {
+// unproven revision or an earlier series is in it only while the pod that needs it, and no other, is being recreated.
+func TemplateRevision(v View) string { return v.templateOwner().InPlaceOf(commonRevision(v)) }
+
+func commonRevision(v View) string {
 	p := v.Update.Progress
 	switch {
 	case p.LastGood == "":
@@ -98,7 +103,7 @@ func nextUpdate(v View) Step {
 		return Step{}
 	}
 	stored := v.Update.Progress
-	p, step := trackManager(v, track(v)), Step{}
+	p, step := trackManager(v, trackWayBack(v, track(v))), Step{}
 	if p.Equal(stored) && p.LastGood != "" {
 		p, step = advance(v.withoutAwaitingMemory(), p)
 	}
@@ -161,7 +166,7 @@ func commit(p Progress) Progress {
 // retarget starts the update to a new revision. If the primary already serves with the previous one, that becomes the
 // last good revision, because returning to an older one would be a second, unproven change.
 func retarget(v View, p Progress) Progress {
-	next := Progress{Revision: v.Update.Desired, LastGood: p.LastGood, RestartRequest: p.RestartRequest}
+	next := Progress{Revision: v.Update.Desired, LastGood: p.LastGood, RestartRequest: p.RestartRequest, WayBack: p.WayBack}
 	if p.LastGood == "" {
 		return next
 	}
@@ -180,14 +185,21 @@ func retarget(v View, p Progress) Progress {
 
 // advance continues the step of the current instance, or selects the next instance.
 func advance(v View, p Progress) (Progress, Step) {
-	i := v.instance(p.Instance)
 	switch {
 	case v.Update.Stopped != "" && p.isAtRest():
 		return p, Step{}
 	case v.Update.Stopped != "":
 		return p.suspended(v.Update), Step{}
+	case v.Update.Returning:
+		return awaitReturn(v, p), Step{}
 	case v.Update.Checks.Impossible != "" && p.Goal() != p.LastGood:
 		return p.failing(v.Update.Checks.Impossible), Step{}
+	}
+	return continueStep(v, p, v.instance(p.Instance))
+}
+
+func continueStep(v View, p Progress, i Instance) (Progress, Step) {
+	switch {
 	case i.Name == "":
 		return choose(v, p), Step{}
 	case p.AwaitsSwitchover():

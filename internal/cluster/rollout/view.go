@@ -73,6 +73,10 @@ type Instance struct {
 	// PodFailure is why the pod or one of its containers cannot start. Unschedulable is true if no node fits it.
 	PodFailure    string
 	Unschedulable bool
+	// Substitutes is set for the instance that keeps an earlier series. It maps the update's revisions to its own.
+	Substitutes map[string]string
+	// Misplaced is true if that instance cannot work with the series of its pod.
+	Misplaced bool
 	// Problem describes any other problem of the instance.
 	Problem string
 }

@@ -20,6 +20,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/autopilot/signals"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -188,9 +190,17 @@ func (s *scope) mustWait(request operation.Kind) bool {
 	return s.cluster.Status.HA.Step != "" || operation.Of(s.cluster, s.now).Ask(request).Blocks()
 }
 
+// goalOf differs from goal for the instance that keeps an earlier series.
+func (s *scope) goalOf(pod *corev1.Pod) revision.Revision {
+	if pod.Name != s.cluster.Status.WayBack().Instance {
+		return s.goal
+	}
+	return wayback.RevisionOf(s.cluster, clusterstate.ProgressOf(s.cluster), pod.Name, s.goal.Name)
+}
+
 // hasGoal reports whether no rollout is changing a pod or is about to.
 func (s *scope) hasGoal(pod *corev1.Pod) bool {
-	return pod.DeletionTimestamp == nil && pod.Annotations[naming.AnnotationRevision] == s.goal.Name &&
+	return pod.DeletionTimestamp == nil && pod.Annotations[naming.AnnotationRevision] == s.goalOf(pod).Name &&
 		pod.Annotations[naming.AnnotationApplying] == ""
 }
 

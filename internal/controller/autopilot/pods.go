@@ -154,7 +154,7 @@ func (r *Reconciler) take(ctx context.Context, s *scope, i *instance, target cor
 	result, err := instanceop.Resize{
 		Client: r.Client, Owner: naming.OwnerAutopilot, Pod: i.pod, Target: target,
 		SizeServer: func(ctx context.Context) (rollout.OnlineResult, error) {
-			return r.applySettings(ctx, s, i, s.goal, resize.Memory(target)-s.state.Headroom-s.state.OnTrial)
+			return r.applySettings(ctx, s, i, s.goalOf(i.pod), resize.Memory(target)-s.state.Headroom-s.state.OnTrial)
 		},
 	}.Take(ctx, step)
 	switch {

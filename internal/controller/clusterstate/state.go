@@ -135,8 +135,19 @@ func (s *State) WhyDistrusted(name string) string {
 		return "this site's data differs from the primary site's, so it serves no reads; see the condition SitesReady"
 	case s.Differs(name):
 		return "its data differs from the primary's, so it serves no reads; see the condition ReplicasVerified"
+	case name == s.Cluster.Status.WayBack().Instance && name != s.HA().Primary && s.othersServeReads(name):
+		return "it keeps the earlier MySQL series, so it serves reads only if no other replica does; see the condition WayBack"
 	}
 	return ""
+}
+
+func (s *State) othersServeReads(name string) bool {
+	for other, pod := range s.Pods {
+		if other != name && pod.Labels[naming.LabelTraffic] == naming.TrafficRO && IsReady(pod) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(s.Cluster.Status.ReadReplicas, func(r mysqlv1.ReadReplicaStatus) bool { return r.Serving })
 }
 
 // IsStalled reports whether an instance cannot store an order because its disk hangs, or has missed a heartbeat and may

@@ -25,7 +25,10 @@ const (
 )
 
 // Progress returns the stored progress of the update.
-func (s *State) Progress() rollout.Progress { return convert.Progress(s.Cluster.Status.Rollout) }
+func (s *State) Progress() rollout.Progress { return ProgressOf(s.Cluster) }
+
+// ProgressOf returns status.rollout.
+func ProgressOf(c *mysqlv1.MySQLCluster) rollout.Progress { return convert.Progress(c.Status.Rollout) }
 
 // UpdateStrategy applies the defaults and evaluates the maintenance window.
 func UpdateStrategy(spec mysqlv1.UpdateStrategySpec, now time.Time) rollout.Strategy {

@@ -7,6 +7,8 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
+	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 )
 
 // updateBound applies while the switchover of a rolling update waits for a backlog, which never ends under writers that
@@ -20,4 +22,14 @@ func wantedBound(cluster *mysqlv1.MySQLCluster) time.Duration {
 		return updateBound
 	}
 	return boundOf(cluster)
+}
+
+// withheld returns the replicas whose progress does not help the switchover that an update waits for.
+func withheld(cluster *mysqlv1.MySQLCluster) (names []string) {
+	for _, i := range cluster.Status.Instances {
+		if wantedBound(cluster) == updateBound && wayback.WhyWithheld(cluster, clusterstate.ProgressOf(cluster), i.Name) != "" {
+			names = append(names, i.Name)
+		}
+	}
+	return names
 }

@@ -14,6 +14,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -30,7 +31,7 @@ func (r *Reconciler) reconcilePods(ctx context.Context, s *scope) kube.Outcome {
 	if rollout.FlushesFirst(view, next) && r.actor(s).Flush(ctx, next.Instance) {
 		next, requeue = rollout.WhileFlushing(view, next), kube.Wait(updateInterval, mysqlv1.ReasonRestartPending)
 	}
-	return r.executeStep(ctx, s, view, next).Merge(requeueUpdate(s.progress())).Merge(requeue)
+	return r.executeStep(ctx, s, view, next).Merge(requeueUpdate(s.progress())).Merge(requeueWayBack(s)).Merge(requeue)
 }
 
 func (r *Reconciler) executeStep(ctx context.Context, s *scope, view rollout.View, next rollout.Step) kube.Outcome {
@@ -73,6 +74,9 @@ func (r *Reconciler) deletePod(ctx context.Context, s *scope, next rollout.Step,
 
 // recreateCause describes why a pod is recreated. It is empty for a pod that is only making no progress.
 func recreateCause(s *scope, next rollout.Step) string {
+	if next.Reason == rollout.ReasonWayBack {
+		return "it needs another MySQL series; see the condition WayBack"
+	}
 	if cause := clusterstate.PodFailure(s.pods[next.Instance]).Message; cause != "" || next.Reason != rollout.ReasonNodeNotReady {
 		return cause
 	}
@@ -107,6 +111,7 @@ func rolloutView(s *scope) rollout.View {
 			Working:        slices.Contains(working, reported.Snapshot.GetState()),
 		})
 	}
+	wayback.Mark(view.Instances, s.cluster, s.progress())
 	return view
 }
 
@@ -117,7 +122,7 @@ func rolloutPod(s *scope, pod *corev1.Pod) rollout.Pod {
 	out := rollout.Pod{
 		Exists:           true,
 		UID:              string(pod.UID),
-		Outdated:         isOutdated(s.set, pod),
+		Outdated:         isOutdated(s, pod),
 		ManagerImage:     clusterstate.ManagerImage(&pod.Spec),
 		Revision:         pod.Annotations[naming.AnnotationRevision],
 		Applying:         pod.Annotations[naming.AnnotationApplying] != "",
@@ -152,7 +157,8 @@ func hasStartedMySQL(pod *corev1.Pod) bool {
 
 // isOutdated reports whether a pod was created from an older template than the StatefulSet's current one. It is false
 // until the StatefulSet controller has observed the latest template.
-func isOutdated(set *appsv1.StatefulSet, pod *corev1.Pod) bool {
+func isOutdated(s *scope, pod *corev1.Pod) bool {
+	set := s.set
 	return clusterstate.IsStatusCurrent(set) && pod.Labels[appsv1.ControllerRevisionHashLabelKey] != set.Status.UpdateRevision &&
-		!matchesTemplate(&set.Spec.Template, pod)
+		!matchesTemplate(&set.Spec.Template, pod) && !differsOnlyInSeries(s, pod)
 }

@@ -16,6 +16,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
@@ -51,7 +52,8 @@ func (r *Reconciler) selectRevision(_ context.Context, s *scope) kube.Outcome {
 func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Progress) kube.Outcome {
 	updated := s.cluster.DeepCopy()
 	updated.Status.Rollout = convert.RolloutStatus(p)
-	updated.Status.Rollout.Revisions = referencedRevisions(s, p)
+	updated.Status.Rollout.Revisions = revision.Known(s.cluster)
+	updated.Status.Rollout.Revisions = wayback.Revisions(updated, p, revisionsOfPods(s))
 	if equality.Semantic.DeepEqual(updated.Status.Rollout, s.cluster.Status.Rollout) {
 		return kube.Done() // it differed only in text that is truncated
 	}
@@ -63,25 +65,24 @@ func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Prog
 	return kube.Wait(kube.SoonInterval, mysqlv1.ReasonRollingOut)
 }
 
-// referencedRevisions returns the content of the revisions that the progress or a pod refers to.
-func referencedRevisions(s *scope, p rollout.Progress) []mysqlv1.RevisionStatus {
-	used := map[string]bool{p.LastGood: true}
+// revisionsOfPods returns the names of the revisions that a pod refers to.
+func revisionsOfPods(s *scope) map[string]bool {
+	used := map[string]bool{}
 	for _, pod := range slices.AppendSeq(slices.Collect(maps.Values(s.pods)), maps.Values(s.readPods)) {
 		used[pod.Annotations[naming.AnnotationRevision]], used[pod.Annotations[naming.AnnotationApplying]] = true, true
 	}
-	var list []mysqlv1.RevisionStatus
-	if stored := s.cluster.Status.Rollout; stored != nil {
-		list = slices.DeleteFunc(slices.Clone(stored.Revisions), func(r mysqlv1.RevisionStatus) bool {
-			return !used[r.Name] || r.Name == p.Revision
-		})
-	}
-	return append(list, revision.Of(s.cluster).Status())
+	return used
 }
 
 // progressEvents returns the events for a stored change that no condition records.
 func progressEvents(before, after rollout.Progress) (found []events.Event) {
 	if after.RestartRequest != before.RestartRequest {
 		found = append(found, events.RestartAccepted(after.RestartRequest))
+	}
+	if w := after.WayBack; w.Returned && !before.WayBack.Returned {
+		found = append(found, events.Returned(w.Ended))
+	} else if before.WayBack.Exists() && !w.Exists() {
+		found = append(found, events.WayBackEnded(w.Ended))
 	}
 	if after.Warning != "" && kube.Truncate(after.Warning, convert.MaxRolloutText) != before.Warning {
 		found = append(found, events.PreflightWarning(after.Warning))
@@ -93,11 +94,11 @@ func progressEvents(before, after rollout.Progress) (found []events.Event) {
 // last good revision takes its place.
 func revisionsOf(s *scope, instance string) (from, to revision.Revision) {
 	p := s.progress()
-	from, found := revision.Stored(s.cluster, rolloutPod(s, s.pods[instance]).Revision)
+	from, found := revision.Stored(s.cluster, s.podRevision(instance))
 	if !found {
-		from, _ = revision.Stored(s.cluster, p.LastGood)
+		from = wayback.RevisionOf(s.cluster, p, instance, p.LastGood)
 	}
-	to, _ = revision.Stored(s.cluster, p.Goal())
+	to = wayback.RevisionOf(s.cluster, p, instance, p.Goal())
 	return from, to
 }
 

@@ -36,7 +36,7 @@ func (r *Reconciler) report(ctx context.Context, s *scope) kube.Outcome {
 		own := kube.OwnConditions(status.Conditions,
 			mysqlv1.ConditionReady, mysqlv1.ConditionAvailable, mysqlv1.ConditionDurable, mysqlv1.ConditionProgressing,
 			mysqlv1.ConditionUpToDate, mysqlv1.ConditionDegraded, mysqlv1.ConditionPaused, mysqlv1.ConditionHibernated,
-			mysqlv1.ConditionCertificatesValid, mysqlv1.ConditionServerCertificateReady, mysqlv1.ConditionNetworkRestricted)
+			mysqlv1.ConditionCertificatesValid, mysqlv1.ConditionServerCertificateReady, mysqlv1.ConditionNetworkRestricted, mysqlv1.ConditionWayBack)
 		report := kube.StatusReport{Client: r.Client, Owner: naming.OwnerStatus}
 		if err := report.Write(ctx, s.cluster, statusConfiguration(status), own); err != nil {
 			return kube.Retry(err)

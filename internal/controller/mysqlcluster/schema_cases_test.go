@@ -124,7 +124,7 @@ func changedOutputs() map[string]map[string]string {
 		"scaling input": {"hibernate": "true", "storage.size": "5Gi", "storage.storageClassName": "fast"},
 		"update strategy": {
 			"updateStrategy.mode": "Manual", "updateStrategy.primary": "Supervised", "updateStrategy.soak": "7s", "updateStrategy.timeout": "7m",
-			"updateStrategy.operatorUpgrade": "Automatic",
+			"updateStrategy.operatorUpgrade": "Automatic", "updateStrategy.wayBack": "7h",
 			"updateStrategy.window.schedule": "0 9 * * *", "updateStrategy.window.duration": "4h", "updateStrategy.window.timeZone": "Asia/Tokyo",
 		},
 		"lag limit":   {"replication.maxLag": "7s"},

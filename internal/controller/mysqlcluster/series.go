@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/follow/site"
@@ -50,7 +51,15 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 	return kube.Done()
 }
 
+// versionView protects no instance while the spec is invalid, because it could not get another pod.
 func (s *scope) versionView() upgrade.View {
+	if s.invalid != nil {
+		return observedVersions(s)
+	}
+	return wayback.Protect(wayBackView(s))
+}
+
+func observedVersions(s *scope) upgrade.View {
 	ha := s.ha()
 	view := upgrade.View{Data: s.dataVersion(), Primary: ha.Primary, Opened: convert.StaysOpen(ha)}
 	view.LacksReplicas = convert.StaysClosed(ha, s.observations[ha.Primary].Snapshot, s.now)
@@ -75,6 +84,7 @@ func (s *scope) versionInstance(name string) upgrade.Instance {
 	out.Broken = convert.WhyBroken(reported.GetServer())
 	out.Approved = s.upgradeApproved(name, out.Server)
 	member := planner.Member{Name: name, Incarnation: marker.GetIncarnation()}
+	out.Replaced = convert.HAToPlanner(s.ha()).Reprovision == member
 	out.Protected = wantsFence(s.cluster, name) || convert.HAToPlanner(s.ha()).Keeps(member)
 	return out
 }
@@ -95,6 +105,7 @@ func (s *scope) dataVersion() version.MySQL {
 // withVersion tells the planner which instances can be cloned from each other, and to prefer a primary of the data's
 // series. A newer one would end the chance of a rollback, and an older one would be the source of newer replicas.
 func (s *scope) withVersion(i planner.Instance) planner.Instance {
+	i.Withheld = wayback.WhyWithheld(s.cluster, s.progress(), i.Name)
 	if own, err := version.ParseMySQL(s.observations[i.Name].Snapshot.GetMysqlVersion()); err == nil {
 		i.CloneGroup = own.CloneGroup()
 		i.LastResort = i.CloneGroup != s.dataVersion().CloneGroup()

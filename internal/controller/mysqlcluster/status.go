@@ -56,7 +56,7 @@ func buildStatus(s *scope) mysqlv1.MySQLClusterStatus {
 	for _, c := range list {
 		out.Conditions = kube.SetCondition(out.Conditions, c, s.cluster.Generation, s.now)
 	}
-	out.Conditions = withExposure(out.Conditions, s)
+	out.Conditions = withWayBack(withExposure(out.Conditions, s), s)
 	if s.awaitsCheck() {
 		return withoutInstances(out)
 	}
@@ -105,7 +105,7 @@ func gatherFacts(s *scope) status.Facts {
 		if o := s.startupFailure(name); o.Message != "" && f.PodFailure.Message == "" && !expected {
 			f.PodFailure = status.Problem{Reason: o.Reason, Message: name + ": " + o.Message}
 		}
-		if pod != nil && isOutdated(s.set, pod) {
+		if pod != nil && isOutdated(s, pod) {
 			f.Outdated = append(f.Outdated, name)
 		}
 	}

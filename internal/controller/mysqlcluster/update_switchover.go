@@ -9,13 +9,14 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 )
 
 // requestUpdateSwitchover asks the planner to move the primary role if the rolling update waits for that.
 //
 // The planner moves a leaving primary only if enough instances remain without it. If every instance must hold each
-// write, as with two instances, it never would, so the update makes a promotion request instead. The ID changes with
-// the cooldown, after which an aborted switchover is repeated.
+// write, as with two instances, it never would, so the update makes a promotion request instead. So does a return,
+// which stops no instance. The ID changes with the cooldown, after which an aborted switchover is repeated.
 func requestUpdateSwitchover(s *scope, view *planner.View) {
 	p := s.progress()
 	if !p.AwaitsSwitchover() || p.Instance != view.HA.Primary || s.invalid != nil ||
@@ -27,7 +28,7 @@ func requestUpdateSwitchover(s *scope, view *planner.View) {
 		return
 	}
 	view.Instances[primary].Outdated = true
-	if view.Spec.Preferred || view.Spec.Replicas > view.Spec.MinInSync {
+	if (view.Spec.Preferred || view.Spec.Replicas > view.Spec.MinInSync) && !wayback.IsRequested(s.cluster) {
 		view.Instances[primary].Leaving = true
 		return
 	}

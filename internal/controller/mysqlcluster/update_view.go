@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
@@ -35,7 +36,8 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 		Strategy:      clusterstate.UpdateStrategy(s.cluster.Spec.UpdateStrategy, s.now),
 		TemplateError: s.found.templateError,
 		Superseding:   supersedingRevision(s),
-		Healthy:       s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
+		WayBack:       wayback.Next(wayBackView(s)), Returning: wayback.IsRequested(s.cluster),
+		Healthy: s.found.planned && s.found.decision.Reason == planner.ReasonHealthy,
 	}
 	view.Update.SwitchoverWait, view.Update.AwaitsBacklog = updateSwitchoverWait(s)
 	if clusterstate.IsStatusCurrent(s.set) {
@@ -46,7 +48,7 @@ func (r *Reconciler) updateView(ctx context.Context, s *scope) rollout.View {
 	}
 	running := addUpdateWaits(s, &view, s.operations())
 	view.Update.Busy = cmp.Or(view.Update.Busy, readReplicasFirst(s))
-	if good, found := revision.Stored(s.cluster, p.LastGood); found && p.Revision == desired.Name && p.Revision != p.LastGood {
+	if good, found := revision.Stored(s.cluster, p.LastGood); found && p.Revision == desired.Name && p.Revision != p.LastGood && !view.Update.Returning {
 		if view.Update.Checks.PreflightPending = convert.UpgradeWait(running); view.Update.Checks.PreflightPending == "" {
 			view.Update.Checks = r.inspectChange(ctx, s, good, desired)
 		}
@@ -83,7 +85,7 @@ func (r *Reconciler) addUpdateFacts(s *scope, i *rollout.Instance) {
 	}
 	from, recorded := revision.Stored(s.cluster, i.Pod.Revision)
 	i.Pod.Recorded = recorded
-	if to, found := revision.Stored(s.cluster, p.Goal()); found && recorded {
+	if to, found := revision.Stored(s.cluster, i.InPlaceOf(p.Goal())); found && recorded {
 		i.Pod.Online = r.needsOnlineUpdate(s, i, from, to)
 	}
 }

@@ -18,6 +18,8 @@ import (
 
 const (
 	defaultInterval = 24 * time.Hour
+	// wayBackInterval lets one pass follow another while a replica applies the binlog of a later series.
+	wayBackInterval = time.Minute
 	// maxRequestID is the limit of status.verification.answered.
 	maxRequestID = 64
 )
@@ -54,7 +56,11 @@ func (v view) stored() mysqlv1.VerificationStatus {
 }
 
 func (v view) interval() time.Duration {
-	return ptr.Deref(v.cluster.Spec.Replication.VerifyInterval, metav1.Duration{Duration: defaultInterval}).Duration
+	interval := ptr.Deref(v.cluster.Spec.Replication.VerifyInterval, metav1.Duration{Duration: defaultInterval}).Duration
+	if v.cluster.Status.WayBack().Series != "" {
+		return min(interval, wayBackInterval)
+	}
+	return interval
 }
 
 // request returns the one that has not been answered, or the zero value.

@@ -128,7 +128,7 @@ func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, bound ti
 	}
 	in := input{now: time.Now(), bound: bound, committed: executed.Count()}
 	if in.committed != t.state.committed || t.state.delay > 0 { // an idle primary does not ask the replicas
-		in.replicas = t.replicas.measure(ctx, snapshot)
+		in.replicas = t.replicas.measure(ctx, snapshot, t.service.ignores)
 	}
 	return t.state.next(in), nil
 }

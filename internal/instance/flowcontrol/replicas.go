@@ -4,6 +4,7 @@ package flowcontrol
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
@@ -30,8 +31,8 @@ func newReplicas(env component.Env) *replicas {
 const replyTimeout = 50 * time.Millisecond
 
 // measure returns the latest estimate of each in-sync replica of a primary.
-func (r *replicas) measure(ctx context.Context, primary *wire.Snapshot) []measurement {
-	members := primary.GetMarker().GetInSync()
+func (r *replicas) measure(ctx context.Context, primary *wire.Snapshot, ignores func(string) bool) []measurement {
+	members := slices.DeleteFunc(slices.Clone(primary.GetMarker().GetInSync()), func(m *wire.Member) bool { return ignores(m.GetName()) })
 	var round sync.WaitGroup
 	for _, m := range members {
 		if m.GetName() != primary.GetInstance() && r.begin(m.GetName()) {

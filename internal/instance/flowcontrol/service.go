@@ -5,6 +5,7 @@ package flowcontrol
 import (
 	"context"
 	"os"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -30,6 +31,7 @@ type service struct {
 
 	mu           sync.Mutex
 	milliseconds int64
+	ignored      []string
 }
 
 func newService(path string) *service {
@@ -51,12 +53,19 @@ func (s *service) SetBound(_ context.Context, request *wire.SetBoundRequest) (*w
 	if err := os.WriteFile(s.path, strconv.AppendInt(nil, request.GetMilliseconds(), 10), fileMode); err != nil {
 		return nil, status.Errorf(codes.Internal, "store the bound: %v", err)
 	}
-	s.milliseconds = request.GetMilliseconds()
+	s.milliseconds, s.ignored = request.GetMilliseconds(), request.GetIgnored()
 	select {
 	case s.changed <- struct{}{}:
 	default:
 	}
 	return &wire.SetBoundReply{}, nil
+}
+
+// ignores reports whether a replica does not count for the bound.
+func (s *service) ignores(replica string) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Contains(s.ignored, replica)
 }
 
 // bound returns the stored bound, or 0 if there is none.

@@ -26,8 +26,10 @@ const (
 )
 
 type SetBoundRequest struct {
-	state         protoimpl.MessageState `protogen:"open.v1"`
-	Milliseconds  int64                  `protobuf:"varint,1,opt,name=milliseconds,proto3" json:"milliseconds,omitempty"` // 0 removes the bound
+	state        protoimpl.MessageState `protogen:"open.v1"`
+	Milliseconds int64                  `protobuf:"varint,1,opt,name=milliseconds,proto3" json:"milliseconds,omitempty"` // 0 removes the bound
+	// ignored are replicas that do not satisfy the bound, because a switchover may not choose them. They are not stored.
+	Ignored       []string `protobuf:"bytes,2,rep,name=ignored,proto3" json:"ignored,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -67,6 +69,13 @@ func (x *SetBoundRequest) GetMilliseconds() int64 {
 		return x.Milliseconds
 	}
 	return 0
+}
+
+func (x *SetBoundRequest) GetIgnored() []string {
+	if x != nil {
+		return x.Ignored
+	}
+	return nil
 }
 
 type SetBoundReply struct {
@@ -109,9 +118,10 @@ var File_flowcontrol_proto protoreflect.FileDescriptor
 
 const file_flowcontrol_proto_rawDesc = "" +
 	"\n" +
-	"\x11flowcontrol.proto\x12\x0fkeelson.wire.v1\"5\n" +
+	"\x11flowcontrol.proto\x12\x0fkeelson.wire.v1\"O\n" +
 	"\x0fSetBoundRequest\x12\"\n" +
-	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\"\x0f\n" +
+	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x18\n" +
+	"\aignored\x18\x02 \x03(\tR\aignored\"\x0f\n" +
 	"\rSetBoundReply2[\n" +
 	"\vFlowControl\x12L\n" +
 	"\bSetBound\x12 .keelson.wire.v1.SetBoundRequest\x1a\x1e.keelson.wire.v1.SetBoundReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"

@@ -13,6 +13,9 @@ func IsEarlierManager(release string) bool { return precedes(release, Releases()
 
 // SupportsManager reports whether an instance manager belongs to the previous minor release or a later one.
 func SupportsManager(release string) bool {
+	if release == "" {
+		return true
+	}
 	all := Releases()
 	previous := slices.IndexFunc(all, func(r Release) bool { return IsEarlierManager(r.Version) })
 	return !precedes(release, all[max(previous, 0)].Version)

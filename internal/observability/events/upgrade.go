@@ -26,3 +26,13 @@ func DataDiscarded(instance, from, to string) Event {
 func PreflightWarning(finding string) Event {
 	return warning(ReasonPreflightWarning, "Update", "Check your applications: %s", finding)
 }
+
+// WayBackEnded is recorded when an upgrade can no longer be undone.
+func WayBackEnded(cause string) Event {
+	return warning(mysqlv1.ReasonWayBackEnded, "Upgrade", "The upgrade can no longer be undone, because %s", cause)
+}
+
+// Returned is recorded when the primary has the series from before the upgrade again.
+func Returned(how string) Event {
+	return normal(mysqlv1.ReasonReturned, "Upgrade", "Returned from the upgrade: %s", how)
+}

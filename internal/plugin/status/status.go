@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"k8s.io/apimachinery/pkg/api/meta"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -66,6 +67,9 @@ func summary(c *mysqlv1.MySQLCluster) string {
 	rows = append(rows, liveimport.StatusRows(c)...)
 	rows = append(rows, sites.StatusRows(c)...)
 	rows = append(rows, rolloutRows(c)...)
+	if w := meta.FindStatusCondition(c.Status.Conditions, string(mysqlv1.ConditionWayBack)); w != nil {
+		rows = append(rows, []string{"Way back:", w.Message})
+	}
 	rows = append(rows, waitingRows(c)...)
 	return cli.Columns(slices.Concat(rows, verify.StatusRows(c), backup.StatusRows(c)))
 }
@@ -148,7 +152,7 @@ func abnormalConditions(c *mysqlv1.MySQLCluster) []metav1.Condition {
 			return o.Reason == condition.Reason && o.Message == condition.Message
 		})
 		expected := slices.Contains([]mysqlv1.Reason{mysqlv1.ReasonSingleInstance, mysqlv1.ReasonNoDrillYet, mysqlv1.ReasonNotVerifiedYet},
-			mysqlv1.Reason(condition.Reason))
+			mysqlv1.Reason(condition.Reason)) || t == mysqlv1.ConditionWayBack // it has a row
 		// The operator is making no progress although the cluster is not steady.
 		stuck := t == mysqlv1.ConditionProgressing && condition.Status == metav1.ConditionFalse && condition.Reason != string(mysqlv1.ReasonSteady)
 		if !isSummary(condition) && (isAbnormal(condition) || stuck) && !shown && !expected {

@@ -2277,6 +2277,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: warning
       type:
         scalar: string
+    - name: wayBack
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.WayBackStatus
 - name: com.github.keelson-dev.mysql-operator.api.v1.RolloutWait
   scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.RouterSpec
@@ -2665,6 +2668,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: timeout
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
+    - name: wayBack
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Duration
     - name: window
       type:
         namedType: com.github.keelson-dev.mysql-operator.api.v1.MaintenanceWindow
@@ -2689,6 +2695,30 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: verifiedTime
       type:
         namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+- name: com.github.keelson-dev.mysql-operator.api.v1.WayBackStatus
+  map:
+    fields:
+    - name: ended
+      type:
+        scalar: string
+    - name: fromRevision
+      type:
+        scalar: string
+    - name: instance
+      type:
+        scalar: string
+    - name: returned
+      type:
+        scalar: boolean
+    - name: series
+      type:
+        scalar: string
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: toRevision
+      type:
+        scalar: string
 - name: io.k8s.api.core.v1.Affinity
   map:
     fields:

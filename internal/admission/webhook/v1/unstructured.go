@@ -7,6 +7,7 @@ import (
 
 	"k8s.io/apimachinery/pkg/api/equality"
 	"k8s.io/apimachinery/pkg/apis/meta/v1/unstructured"
+	"k8s.io/apimachinery/pkg/runtime"
 	"k8s.io/apimachinery/pkg/util/validation/field"
 	"sigs.k8s.io/controller-runtime/pkg/webhook/admission"
 
@@ -67,6 +68,12 @@ func read(object *unstructured.Unstructured) (*mysqlv1.MySQLCluster, error) {
 	// Without the version of the data, every change of the series would be rejected.
 	if data, _, _ := unstructured.NestedString(object.Object, "status", "mysql", "version"); data != "" {
 		cluster.Status.MySQL = &mysqlv1.MySQLStatus{Version: data}
+	}
+	if rollout, found, _ := unstructured.NestedMap(object.Object, "status", "rollout"); found {
+		cluster.Status.Rollout = &mysqlv1.RolloutStatus{}
+		if err := runtime.DefaultUnstructuredConverter.FromUnstructured(rollout, cluster.Status.Rollout); err != nil {
+			cluster.Status.Rollout = nil // a damaged status must not keep the user from changing the spec
+		}
 	}
 	return cluster, nil
 }

@@ -13,7 +13,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -31,21 +33,22 @@ func (w *world) progress() rollout.Progress { return convert.Progress(w.cluster.
 func (w *world) reconcileCluster() {
 	w.reconcileHA()
 	w.obeyRole()
-	if !w.specInvalid() {
-		w.writeStatefulSet()
-	}
+	w.writeStatefulSet()
 	w.reconcileScaling()
 	w.reconcileVersions()
 	w.reconcilePods()
 	w.report()
 }
 
-// specInvalid reports whether a failover to an upgraded replica has overtaken a revert of the version.
-func (w *world) specInvalid() bool { return w.cluster.Spec.Version < w.cluster.Status.MySQL.Version }
+// asksForDowngrade reports whether a failover to an upgraded replica has overtaken a revert of the version, or the way
+// back has ended before the return.
+func (w *world) asksForDowngrade() bool {
+	return w.cluster.Spec.Version < w.cluster.Status.MySQL.Version && !wayback.IsRequested(w.cluster)
+}
 
 func (w *world) writeStatefulSet() {
 	step := w.restoreStatus().Step
-	view := rollout.View{Instances: w.rolloutInstances(), Update: rollout.Update{
+	view := rollout.View{Instances: w.rolloutInstances(), Request: w.restart, Update: rollout.Update{
 		Desired: w.desired.Name, Progress: w.progress(),
 		Restoring: step == mysqlv1.RestoreStopping || step == mysqlv1.RestoreLoading,
 	}}
@@ -82,11 +85,9 @@ func (w *world) report() {
 	}
 	available.Type = string(mysqlv1.ConditionAvailable)
 	status.Conditions = append(slices.DeleteFunc(status.Conditions, func(c metav1.Condition) bool {
-		return c.Type == available.Type || c.Type == string(mysqlv1.ConditionUpToDate)
+		return c.Type == available.Type
 	}), available)
-	if w.specInvalid() {
-		status.Conditions = append(status.Conditions, metav1.Condition{Type: string(mysqlv1.ConditionUpToDate), Reason: string(mysqlv1.ReasonInvalidSpec)})
-	}
+	w.checkOffer()
 }
 
 func (w *world) scalingView() scaling.View {
@@ -94,7 +95,7 @@ func (w *world) scalingView() scaling.View {
 	running, wanted := w.seenBy(w.operations(), operation.ScaleIn, operation.VolumeReplacement), w.cluster.Spec
 	view := scaling.View{
 		Cluster: w.plannerView(), State: convert.ScalingToState(w.cluster.Status.Scaling), DefaultMinInSync: true,
-		SpecInvalid: w.specInvalid(), Hibernate: wanted.Hibernate, Existing: w.count(), Waits: convert.ScalingWaits(running),
+		Hibernate: wanted.Hibernate, Existing: w.count(), Waits: convert.ScalingWaits(running),
 		Storage: scaling.Storage{Size: size, Class: *wanted.Storage.StorageClassName, Generation: w.cluster.Generation},
 		Volumes: make(map[string]scaling.Volume, maxMembers),
 	}
@@ -155,7 +156,7 @@ func scalingKind(running operation.Set) operation.Kind {
 	return operation.VolumeReplacement
 }
 
-func (w *world) versionView() upgrade.View {
+func (w *world) observedVersions() upgrade.View {
 	ha, p := w.ha(), w.progress()
 	view := upgrade.View{Data: parseVersion(w.cluster.Status.MySQL.Version), Primary: ha.Primary, Opened: ha.Opened}
 	if primary := w.primary(); w.runs(primary) {
@@ -167,7 +168,7 @@ func (w *world) versionView() upgrade.View {
 			out.Server, out.Running, out.Provisioning = i.pod.server, w.runs(i) && w.inSync(i), i.volume.data == nil
 			out.Approved = p.Revision == w.desired.Name && i.pod.revision == p.Goal() && p.Goal() == p.Revision && p.Goal() != p.LastGood
 			if !out.Provisioning {
-				out.Data = i.volume.data.version
+				out.Data, out.Broken = i.volume.data.version, map[bool]string{true: "a new feature"}[i.volume.data.broken]
 			}
 		}
 		view.Instances = append(view.Instances, out)
@@ -183,11 +184,11 @@ func (w *world) reconcileVersions() {
 		if i == w.primary() {
 			w.checkApproval(i.pod.server)
 		}
-		i.volume.data.version = i.pod.server
+		i.volume.data.version, i.volume.data.broken = i.pod.server, false
 	case upgrade.Discard:
 		w.notef("%s discards its data", i.name)
 		i.volume.data = nil
-	case upgrade.None:
+	case upgrade.None, upgrade.Keep:
 	}
 }
 
@@ -212,7 +213,8 @@ func (w *world) rolloutInstances() []rollout.Instance {
 			out.Unschedulable = !p.started && i.unschedulable
 			out.Pod = rollout.Pod{
 				Exists: true, UID: p.uid, Terminating: p.terminating, PastGracePeriod: -time.Second, Revision: p.revision,
-				Outdated: p.revision != w.set.revision, Recorded: true, Running: p.started, Ready: ready, WasReady: p.wasReady,
+				Outdated: p.revision != w.set.revision && !wayback.DiffersOnlyInSeries(w.cluster, w.progress(), i.name, p.revision, w.set.revision),
+				Recorded: true, Running: p.started, Ready: ready, WasReady: p.wasReady,
 				NotReadyFor: w.now.Sub(p.notReadySince), Failing: out.Unschedulable, ContainerRunning: p.started,
 				ContainerStarted: p.started,
 			}
@@ -225,6 +227,7 @@ func (w *world) rolloutInstances() []rollout.Instance {
 		}
 		list = append(list, out)
 	}
+	wayback.Mark(list, w.cluster, w.progress())
 	return list
 }
 
@@ -232,9 +235,10 @@ func (w *world) rolloutView() rollout.View {
 	strategy, running, versions := w.cluster.Spec.UpdateStrategy, w.operations(), w.versionView()
 	view := rollout.View{
 		Bootstrapped: w.ha().Bootstrapped, Primary: w.ha().Primary, Instances: w.rolloutInstances(), Request: w.restart,
-		SpecInvalid: w.specInvalid(),
+		
 		Update: rollout.Update{
 			Now: w.now, Desired: w.desired.Name, Template: w.set.revision, Progress: w.progress(),
+			WayBack: wayback.Next(w.wayBackView()), Returning: wayback.IsRequested(w.cluster),
 			Healthy: w.serving() && len(w.ha().InSync) == w.count(),
 			Strategy: rollout.Strategy{
 				Manual: strategy.Mode == mysqlv1.UpdateManual, Supervised: strategy.Primary == mysqlv1.PrimarySupervised,
@@ -257,7 +261,7 @@ func (w *world) rolloutView() rollout.View {
 	if view.Update.Busy == "" && w.readerRollout().Precedes() && w.membersAreHealthy() {
 		view.Update.Busy = "updating the read replicas"
 	}
-	if p := view.Update.Progress; p.Revision == w.desired.Name && p.Revision != p.LastGood {
+	if p := view.Update.Progress; p.Revision == w.desired.Name && p.Revision != p.LastGood && !view.Update.Returning {
 		if view.Update.Checks.PreflightPending = convert.UpgradeWait(running); view.Update.Checks.PreflightPending == "" {
 			view.Update.Checks = w.inspectVersion(p, versions.Floor())
 		}
@@ -271,6 +275,9 @@ func (w *world) inspectVersion(p rollout.Progress, floor version.MySQL) rollout.
 	waits := p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed
 	if parseVersion(w.desired.Spec.Version).Opens(floor) || !waits || p.Failed != "" || p.WaitingFor == rollout.WaitRestart {
 		return rollout.Checks{}
+	}
+	if w.asksForDowngrade() {
+		return rollout.Checks{PreflightFailed: "the data cannot be downgraded"}
 	}
 	manual := w.cluster.Spec.UpdateStrategy.Mode == mysqlv1.UpdateManual
 	name := "upgrade-" + strconv.FormatInt(w.cluster.Generation, 10)
@@ -321,12 +328,17 @@ func (w *world) reconcilePods() {
 }
 
 func (w *world) storeProgress(p rollout.Progress) {
-	before := w.cluster.Status.Rollout
-	status := convert.RolloutStatus(p)
-	if before != nil && before.LastGoodRevision == p.LastGood {
-		status.Revisions = before.Revisions
-	} else {
-		status.Revisions = []mysqlv1.RevisionStatus{w.revisions[p.LastGood].Status()}
+	w.checkWayBack(p.WayBack)
+	status, used := convert.RolloutStatus(p), map[string]bool{}
+	status.Revisions = revision.Known(w.cluster)
+	for _, i := range w.all() {
+		if i != nil && i.pod != nil {
+			used[i.pod.revision] = true
+		}
 	}
 	w.cluster.Status.Rollout = status
+	status.Revisions = wayback.Revisions(w.cluster, p, used)
+	for _, r := range wayback.Substitutes(w.cluster, p) {
+		w.revisions[r.Name] = r
+	}
 }

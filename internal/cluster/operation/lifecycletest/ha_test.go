@@ -13,6 +13,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 )
@@ -31,6 +32,7 @@ func (w *world) plannerView() planner.View {
 	for _, i := range w.existing() {
 		out := planner.Instance{Name: i.name, Ordinal: i.ordinal, PVC: i.volume != nil, Pod: i.pod != nil}
 		out.Deleting, out.LastResort = i.pod != nil && i.pod.terminating, w.lastResort(i)
+		out.Leaving, out.Withheld = i.draining, wayback.WhyWithheld(w.cluster, w.progress(), i.name)
 		if state := w.state(i); state == "" {
 			out.Silence = w.age(i)
 		} else {
@@ -149,7 +151,7 @@ func (w *world) choosePrimary(view planner.View) {
 		switch member := w.member(i.Name); {
 		case member == old:
 			leaves = i.FenceWanted || i.Leaving || i.Deleting
-		case w.runs(member) && w.inSync(member) && !i.FenceWanted && !i.Leaving:
+		case w.runs(member) && w.inSync(member) && !i.FenceWanted && !i.Leaving && (i.Withheld == "" || !w.runs(old)):
 			candidates = append(candidates, member)
 		}
 	}
@@ -174,6 +176,7 @@ func (w *world) choosePrimary(view planner.View) {
 func (w *world) setPrimary(i *instance) {
 	w.notef("%s becomes the primary", i.name)
 	w.checkApproval(i.volume.data.version)
+	w.checkReturn(i)
 	ha := w.ha()
 	ha.Primary, ha.Opened, w.primaryDownSince = i.name, false, time.Time{}
 	ha.Epoch++

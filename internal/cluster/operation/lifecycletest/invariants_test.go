@@ -16,6 +16,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/operation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
@@ -28,6 +29,8 @@ type oracle struct {
 	wantedReaders int
 	// approved is true once the user has approved an upgrade, or a fault may have forced one.
 	approved bool
+	// keepsWayBack is true if the scenario has no action that may end a way back.
+	keepsWayBack bool
 	// lastFault is the last fault of an instance, and cutoverTime when a restore last began to stop the cluster.
 	lastFault, cutoverTime time.Time
 	// lastBackup is when the newest completed backup was requested.
@@ -114,7 +117,7 @@ func (w *world) checkApproval(to version.MySQL) {
 
 // checkReaderUpgrade runs when the data of a read replica is upgraded, which the upgrade's preflight must precede.
 func (w *world) checkReaderUpgrade() {
-	if w.progress().WaitingFor == rollout.WaitPreflight && !w.readerRollout().PrimaryIsCanary {
+	if w.progress().WaitingFor == rollout.WaitPreflight && !w.readerRollout().PrimaryIsCanary && w.cluster.Status.MySQL.Version != newVersion {
 		w.failf("L4: a read replica is upgraded before the preflight")
 	}
 }
@@ -168,7 +171,6 @@ func (w *world) checkEnded() {
 	needPrimary := []operation.Kind{operation.Update, operation.ImportCutover, operation.SiteSwitchover}
 	switch kind := w.unfinished(); {
 	case kind == operation.Cutover && w.lastFault.After(w.cutoverTime) && namesInstance(restoring.Message):
-	case w.specInvalid(): // the condition UpToDate names the step
 	case slices.Contains(needPrimary, kind) && !w.serving(): // the condition Available says why there is none
 	case kind != "":
 		w.failf("L3: %s does not end: restore %q, update %q", kind, restoring.Message, w.progress().Message)
@@ -195,7 +197,7 @@ func (w *world) divergence(since time.Time) string {
 		return fmt.Sprintf("the read replica is %+v", w.cluster.Status.ReadReplicas)
 	}
 	for _, i := range w.existing() {
-		if i.pod.revision != p.Goal() || i.volume.class != *w.cluster.Spec.Storage.StorageClassName || i.volume.reclone {
+		if i.pod.revision != wayback.RevisionOf(w.cluster, p, i.name, p.Goal()).Name || i.volume.class != *w.cluster.Spec.Storage.StorageClassName || i.volume.reclone {
 			return i.name + " is outdated"
 		}
 	}

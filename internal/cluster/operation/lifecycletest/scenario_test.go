@@ -22,6 +22,7 @@ const (
 	backupsIgnoreRestores      bug = "backups and restores ignore each other"
 	restoreIgnoresPods         bug = "a restore ignores pods that cannot start"
 	hibernationIgnoresUpgrades bug = "hibernation ignores upgrades"
+	upgradeIgnoresWayBack      bug = "every instance is upgraded"
 	restoreHasNoPin            bug = "a restore pins nothing"
 
 	handoverIgnoresTableRestores bug = "a site looks for table restores only before it closes"
@@ -221,7 +222,7 @@ func (w *world) followAdvice() {
 		w.bringWritesHere()
 	}
 	switch p := w.progress(); {
-	case w.specInvalid():
+	case w.asksForDowngrade():
 		w.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = w.cluster.Status.MySQL.Version })
 	case p.WaitingFor == rollout.WaitPromotion && w.count() > 1:
 		w.promote = w.anyMember().name

@@ -28,7 +28,8 @@ const (
 	coveringSeeds = 20000
 )
 
-// TestSimulation plays each seed with a cluster on its own, and with one that imports or is a site.
+// TestSimulation plays each seed with a cluster on its own, with one that has a way back, and with one that imports or is
+// a site.
 func TestSimulation(t *testing.T) {
 	// The model has every operation but the deletion of the cluster.
 	t.Run("alone", func(t *testing.T) {
@@ -36,6 +37,14 @@ func TestSimulation(t *testing.T) {
 		overlaps := simulate(t, newWorld)
 		if want := operations * (len(userActions) + len(faults)); *seeds >= coveringSeeds && len(overlaps) < want {
 			t.Errorf("only %d of %d pairs of an action and an operation occurred", len(overlaps), want)
+		}
+	})
+	t.Run("upgraded", func(t *testing.T) {
+		overlaps := simulate(t, newUpgradedWorld)
+		for _, a := range slices.Concat(harmlessActions, endingActions, faults) {
+			if *seeds >= coveringSeeds/2 && overlaps[overlap{a.name, operation.Update}] == 0 {
+				t.Errorf("%q never occurred during an update", a.name)
+			}
 		}
 	})
 	t.Run("connected", func(t *testing.T) {
@@ -122,6 +131,10 @@ func TestSimulationFindsPlantedBugs(t *testing.T) {
 			expectViolation(t, newWorld, planted, invariant)
 		})
 	}
+	t.Run(string(upgradeIgnoresWayBack), func(t *testing.T) {
+		t.Parallel()
+		expectViolation(t, newUpgradedWorld, upgradeIgnoresWayBack, "L9")
+	})
 }
 
 // The scenarios have only cutovers and one other action, so that few seeds are needed.

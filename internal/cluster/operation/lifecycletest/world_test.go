@@ -90,6 +90,8 @@ type instance struct {
 	changed time.Time
 	// unschedulable keeps its new pods Pending.
 	unschedulable bool
+	// draining is true from the cordon of its node until its eviction.
+	draining bool
 	// disturbed is true from a voluntary disruption until the instance is healthy again.
 	disturbed bool
 }
@@ -117,6 +119,8 @@ type data struct {
 	timeline, incarnation string
 	version               version.MySQL
 	executed              gtid.Set
+	// broken is true if its applier has stopped.
+	broken bool
 }
 
 func parseVersion(text string) version.MySQL {
@@ -224,7 +228,9 @@ func (w *world) state(i *instance) planner.State {
 	return planner.StateRunning
 }
 
-func (w *world) runs(i *instance) bool { return w.state(i) == planner.StateRunning }
+func (w *world) runs(i *instance) bool {
+	return w.state(i) == planner.StateRunning && !i.volume.data.broken
+}
 
 // serving reports whether a commit is acknowledged.
 func (w *world) serving() bool {
@@ -264,6 +270,7 @@ func (w *world) step() {
 
 // runKubernetes plays the StatefulSet controller, the kubelets and the PVC protection.
 func (w *world) runKubernetes() {
+	w.evict()
 	for _, i := range w.members {
 		w.runPod(i, w.set)
 	}

@@ -7,6 +7,7 @@ import (
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
+	"slices"
 
 	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/equality"
@@ -88,6 +89,15 @@ func Stored(cluster *mysqlv1.MySQLCluster, name string) (Revision, bool) {
 		}
 	}
 	return Revision{}, false
+}
+
+// Known returns the stored revisions, followed by that of the spec.
+func Known(cluster *mysqlv1.MySQLCluster) (list []mysqlv1.RevisionStatus) {
+	desired := Of(cluster)
+	if status := cluster.Status.Rollout; status != nil {
+		list = slices.DeleteFunc(slices.Clone(status.Revisions), func(r mysqlv1.RevisionStatus) bool { return r.Name == desired.Name })
+	}
+	return append(list, desired.Status())
 }
 
 // Apply returns a shallow copy of a cluster whose spec has the fields of the revision.

@@ -18,7 +18,9 @@ type View struct {
 	// LacksReplicas is true if it was elected and has applied every acknowledged write, but too few replicas can
 	// follow it.
 	LacksReplicas bool
-	Instances     []Instance
+	// Kept is the instance that keeps an earlier series as the way back.
+	Kept      string
+	Instances []Instance
 }
 
 // Instance is the state of one instance. Only Name is set if it is unreachable.
@@ -31,6 +33,8 @@ type Instance struct {
 	Provisioning bool
 	// Broken is the replication error that only a clone can repair, if it has one.
 	Broken string
+	// Replaced is true if the planner has decided to overwrite its data.
+	Replaced bool
 	// Approved is true if its pod has the revision of the spec, which requests this series and passed the preflight.
 	Approved bool
 	// Protected is true if only the user may discard its data.
@@ -47,6 +51,8 @@ const (
 	Upgrade
 	// Discard empties the instance, after which the planner clones it.
 	Discard
+	// Keep is not sent. The instance waits for a pod with the series of its data.
+	Keep
 )
 
 // Mismatched reports whether the instance needs a command before mysqld can start.
@@ -60,6 +66,8 @@ func (v View) Plan(i Instance) Command {
 	switch {
 	case !i.Mismatched():
 		return None
+	case i.Name == v.Kept:
+		return Keep
 	case i.Server.Upgrades(i.Data) && (i.Server.Series() == v.Data.Series() || i.Approved && i.Server.Upgrades(v.Data)):
 		return Upgrade
 	case i.Server.CloneGroup() == v.Data.CloneGroup() && !i.Protected:

@@ -22,7 +22,7 @@ func Progress(s *mysqlv1.RolloutStatus) rollout.Progress {
 		Revision: s.Revision, LastGood: s.LastGoodRevision, Failed: s.FailedRevision,
 		Failure: s.Failure, Warning: s.Warning, Phase: rollout.Phase(s.Phase), Pending: s.PendingInstances,
 		RestartRequest: s.RestartRequest, Requested: s.Requested, RestartPods: s.RestartPods,
-		Manager:    managerUpdate(s.OperatorUpgrade),
+		Manager: managerUpdate(s.OperatorUpgrade), WayBack: wayBack(s.WayBack),
 		WaitingFor: rollout.Wait(s.WaitingFor), Message: s.Message, Stalled: s.Stalled,
 		Instance: s.Instance, PodUID: s.PodUID, Deadline: s.Deadline.Time, SoakEnd: s.SoakEnd.Time,
 	}
@@ -37,7 +37,26 @@ func RolloutStatus(p rollout.Progress) *mysqlv1.RolloutStatus {
 		Warning:    kube.Truncate(p.Warning, MaxRolloutText),
 		WaitingFor: mysqlv1.RolloutWait(p.WaitingFor), Message: kube.Truncate(p.Message, MaxRolloutText), Stalled: p.Stalled,
 		Instance: p.Instance, PodUID: p.PodUID, Deadline: metav1.NewTime(p.Deadline), SoakEnd: metav1.NewTime(p.SoakEnd),
-		OperatorUpgrade: operatorUpgradeStatus(p.Manager),
+		OperatorUpgrade: operatorUpgradeStatus(p.Manager), WayBack: wayBackStatus(p.WayBack),
+	}
+}
+
+func wayBack(s *mysqlv1.WayBackStatus) rollout.WayBack {
+	if s == nil {
+		return rollout.WayBack{}
+	}
+	return rollout.WayBack{
+		Series: s.Series, Instance: s.Instance, From: s.FromRevision, To: s.ToRevision, Start: s.StartTime.Time, Ended: s.Ended, Returned: s.Returned,
+	}
+}
+
+func wayBackStatus(w rollout.WayBack) *mysqlv1.WayBackStatus {
+	if w.To == "" {
+		return nil
+	}
+	return &mysqlv1.WayBackStatus{
+		Series: w.Series, Instance: w.Instance, FromRevision: w.From, ToRevision: w.To, StartTime: metav1.NewTime(w.Start),
+		Ended: kube.Truncate(w.Ended, MaxRolloutText), Returned: w.Returned,
 	}
 }
 

@@ -13,7 +13,7 @@ import (
 //
 // MySQLStatus describes the MySQL server that owns the cluster's data: the one that last ran as the primary.
 type MySQLStatusApplyConfiguration struct {
-	// version is its version. During an upgrade it changes with the switchover, after which there is no way back.
+	// version is its version. During an upgrade it changes with the switchover, and again with a return.
 	Version *string `json:"version,omitempty"`
 	// image is its container image. Backups and restores use it, because the spec may request another version.
 	Image *string `json:"image,omitempty"`

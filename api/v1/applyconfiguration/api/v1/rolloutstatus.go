@@ -53,6 +53,8 @@ type RolloutStatusApplyConfiguration struct {
 	RestartPods []string `json:"restartPods,omitempty"`
 	// operatorUpgrade is set while the automatic update after an operator upgrade is unfinished or rolled back.
 	OperatorUpgrade *OperatorUpgradeStatusApplyConfiguration `json:"operatorUpgrade,omitempty"`
+	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end.
+	WayBack *WayBackStatusApplyConfiguration `json:"wayBack,omitempty"`
 	// revisions holds the content of the revisions that this status or a pod refers to.
 	Revisions []RevisionStatusApplyConfiguration `json:"revisions,omitempty"`
 }
@@ -216,6 +218,14 @@ func (b *RolloutStatusApplyConfiguration) WithRestartPods(values ...string) *Rol
 // If called multiple times, the OperatorUpgrade field is set to the value of the last call.
 func (b *RolloutStatusApplyConfiguration) WithOperatorUpgrade(value *OperatorUpgradeStatusApplyConfiguration) *RolloutStatusApplyConfiguration {
 	b.OperatorUpgrade = value
+	return b
+}
+
+// WithWayBack sets the WayBack field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the WayBack field is set to the value of the last call.
+func (b *RolloutStatusApplyConfiguration) WithWayBack(value *WayBackStatusApplyConfiguration) *RolloutStatusApplyConfiguration {
+	b.WayBack = value
 	return b
 }
 

@@ -29,6 +29,10 @@ type UpdateStrategySpecApplyConfiguration struct {
 	// timeout is how long an updated instance may take to become Ready and in sync before the change is rolled back,
 	// from 30s to 24h. The default is 10m. A crash or an image that cannot be pulled causes a rollback sooner.
 	Timeout *metav1.Duration `json:"timeout,omitempty"`
+	// wayBack is how long one replica keeps the earlier MySQL series after an upgrade, from 0s to 720h. Reverting the
+	// version meanwhile returns to that series with every write. The default is 24h; 0s ends the way back. It needs
+	// three instances. See docs/upgrades.md.
+	WayBack *metav1.Duration `json:"wayBack,omitempty"`
 	// window restricts automatic restarts to a maintenance window. Rollbacks and requested restarts do not wait for it.
 	Window *MaintenanceWindowApplyConfiguration `json:"window,omitempty"`
 }
@@ -76,6 +80,14 @@ func (b *UpdateStrategySpecApplyConfiguration) WithSoak(value metav1.Duration) *
 // If called multiple times, the Timeout field is set to the value of the last call.
 func (b *UpdateStrategySpecApplyConfiguration) WithTimeout(value metav1.Duration) *UpdateStrategySpecApplyConfiguration {
 	b.Timeout = &value
+	return b
+}
+
+// WithWayBack sets the WayBack field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the WayBack field is set to the value of the last call.
+func (b *UpdateStrategySpecApplyConfiguration) WithWayBack(value metav1.Duration) *UpdateStrategySpecApplyConfiguration {
+	b.WayBack = &value
 	return b
 }
 

@@ -1,0 +1,51 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package wayback
+
+import (
+	"fmt"
+	"time"
+
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+)
+
+// Describe returns the reason and the message of the condition WayBack. The reason is empty if it is absent.
+func Describe(v View) (reason mysqlv1.Reason, message string) {
+	w, c := v.Progress.WayBack, v.Cluster
+	switch i, _ := v.instance(w.Instance); {
+	case w.Returned && v.Progress.Revision != v.Progress.LastGood && follows(versionOf(c, v.Progress.Revision), v.Versions.Data):
+		return mysqlv1.ReasonReturned, w.Ended + "; the upgrade is repeated unless you revert the version"
+	case w.Returned:
+		return mysqlv1.ReasonReturned, w.Ended
+	case w.Ended != "":
+		return mysqlv1.ReasonWayBackEnded, "the upgrade cannot be undone, because " + w.Ended
+	case !w.Exists():
+		return "", ""
+	case !i.Running:
+		return mysqlv1.ReasonWayBackInterrupted, w.Instance + " is not in sync, so a return waits; it " + offer(c, w)
+	}
+	return mysqlv1.ReasonWayBackKept, w.Instance + " " + offer(c, w)
+}
+
+func offer(c *mysqlv1.MySQLCluster, w rollout.WayBack) string {
+	from, _ := revision.Stored(c, w.From)
+	edit := "spec.version to " + from.Spec.Version
+	if from.Spec.Image != "" {
+		edit = "spec.image to " + from.Spec.Image
+	}
+	return fmt.Sprintf("keeps MySQL %s until %s; to return with every write, set %s", w.Series, Until(c, w).UTC().Format(time.RFC3339), edit)
+}
+
+// WhyWithheld returns why a switchover may not choose a replica unless the primary is terminating, or "".
+func WhyWithheld(c *mysqlv1.MySQLCluster, p rollout.Progress, replica string) string {
+	switch w := p.WayBack; {
+	case !w.Exists():
+	case !IsRequested(c) && replica == w.Instance:
+		return replica + " keeps MySQL " + w.Series + " as the way back; to return to it, revert the version"
+	case IsRequested(c) && replica != w.Instance && p.AwaitsSwitchover():
+		return replica + " does not have MySQL " + w.Series + ", to which the cluster returns"
+	}
+	return ""
+}
