@@ -97,7 +97,8 @@ e2e-disaster: $(TOOL_gotestsum) ## Test sites with faults and forced promotions,
 
 # hack/on-cluster builds these parts only for the targets that need them.
 e2e-upgrade e2e-rollback e2e-import e2e-sites e2e-heavy-migrations: export LOAD_MYSQL_VERSIONS = 1
-e2e-import e2e-sites e2e-heavy-migrations: export MYSQL_VERSIONS = 8.4.2
+e2e-import e2e-sites: export MYSQL_VERSIONS = 8.4.2
+e2e-heavy-migrations: export MYSQL_VERSIONS = 8.0.32 8.4.2
 e2e-upgrade: export LOAD_PREVIOUS_RELEASE = 1
 e2e-volumes: export LOAD_RELEASES = $(filter $(addsuffix =%,$(VOLUMES_OF)),$(UNSUPPORTED))
 e2e-upgrade: export E2E_HELM = $(TOOL_helm)

@@ -8,8 +8,8 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 )
 
-// ConditionWayBack indicates whether the last upgrade to another MySQL series can be undone with every write. It appears
-// with the upgrade's switchover, and does not affect Ready.
+// ConditionWayBack indicates whether the last upgrade to another MySQL series can be undone with every write. It
+// appears with the upgrade's switchover, and does not affect Ready.
 //   - True: an in-sync replica has the earlier series. The message says until when. Reason WayBackKept.
 //   - False: reason WayBackInterrupted, WayBackEnded or Returned.
 const ConditionWayBack ConditionType = "WayBack"

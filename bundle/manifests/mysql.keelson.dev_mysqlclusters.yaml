@@ -3708,6 +3708,16 @@ spec:
                     - message: timeout must be between 30s and 24h, for example 30m
                       rule: duration(self) >= duration('30s') && duration(self) <=
                         duration('24h')
+                  wayBack:
+                    description: |-
+                      wayBack is how long one replica keeps the earlier MySQL series after an upgrade, from 0s to 720h. Reverting the
+                      version meanwhile returns to that series with every write. The default is 24h; 0s ends the way back. It needs
+                      three instances. See docs/upgrades.md.
+                    type: string
+                    x-kubernetes-validations:
+                    - message: wayBack must be between 0s and 720h, for example 48h
+                      rule: duration(self) >= duration('0s') && duration(self) <=
+                        duration('720h')
                   window:
                     description: window restricts automatic restarts to a maintenance
                       window. Rollbacks and requested restarts do not wait for it.
@@ -5111,7 +5121,7 @@ spec:
                     type: string
                   version:
                     description: version is its version. During an upgrade it changes
-                      with the switchover, after which there is no way back.
+                      with the switchover, and again with a return.
                     maxLength: 32
                     type: string
                 type: object
@@ -5712,6 +5722,41 @@ spec:
                       may break applications, one finding on each line.
                     maxLength: 2048
                     type: string
+                  wayBack:
+                    description: wayBack is set from the switchover of an upgrade
+                      to another series until the spec changes after its end.
+                    properties:
+                      ended:
+                        description: ended is why there is no way back any more.
+                        maxLength: 2048
+                        type: string
+                      fromRevision:
+                        description: fromRevision is the revision before the upgrade.
+                        maxLength: 64
+                        type: string
+                      instance:
+                        description: instance is the replica, until it has been upgraded
+                          too.
+                        maxLength: 64
+                        type: string
+                      returned:
+                        description: returned is true if the primary has got the earlier
+                          series again.
+                        type: boolean
+                      series:
+                        description: series is the earlier series, for as long as
+                          the version can be reverted to it.
+                        maxLength: 8
+                        type: string
+                      startTime:
+                        description: startTime is when the primary got the later series.
+                        format: date-time
+                        type: string
+                      toRevision:
+                        description: toRevision is the revision of the upgrade.
+                        maxLength: 64
+                        type: string
+                    type: object
                 type: object
               scaling:
                 description: scaling is the progress of scale-in, volume replacement
@@ -6035,7 +6080,7 @@ spec:
         - fieldPath: .spec.version
           message: the MySQL series of a running cluster can be raised one step at
             a time (8.0, 8.4, 9.7) from the version in status.mysql, and cannot be
-            lowered below it
+            lowered below it unless the condition WayBack offers that
           rule: '(has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
             ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
             : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
@@ -6048,7 +6093,8 @@ spec:
             : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
             in (oldSelf.status.mysql.version.startsWith(''8.0.'') ? [''?'', ''8.0'',
             ''8.4''] : oldSelf.status.mysql.version.startsWith(''8.4.'') ? [''?'',
-            ''8.4'', ''9.7''] : [''?'', ''9.7'']) : (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
+            ''8.4'', ''9.7''] : [''?'', ''9.7'']) + [oldSelf.status.?rollout.?wayBack.?series.orValue(''?'')]
+            : (has(self.spec.image) && self.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')
             ? self.spec.image.find(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'').find(''[0-9]+[.][0-9]+$'')
             : has(self.spec.version) ? self.spec.version.substring(0, 3) : ''?'')
             == ''?'' || (has(oldSelf.spec.image) && oldSelf.spec.image.matches(''(^|/)mysql(-server)?:[0-9]+[.][0-9]+'')

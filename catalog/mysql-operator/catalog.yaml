@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:62d5079d94c56b1ebaa7e2664f06afc158e4bbb0b21df32d91ce5eb334c8d6b9
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:27b0a09cb50590805420c900cfcd458617efa2870f04fe60ed82dfd057fbbfe8
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:62d5079d94c56b1ebaa7e2664f06afc158e4bbb0b21df32d91ce5eb334c8d6b9
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:27b0a09cb50590805420c900cfcd458617efa2870f04fe60ed82dfd057fbbfe8
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -45,20 +45,21 @@ func upgradesAndReturns(t *testing.T, earlier, later, finding string) {
 		clients, err := env.Requests(t.Context(), l.app.Container, "-host", l.app.loadHost)
 		must(t, err)
 		defer func() { must(t, clients.Stop(t.Context())) }()
-		var upgraded *mysqlv1.MySQLCluster
 		switchover := failsNoRequest(t, clients, func() {
 			mergePatch(t, c.DeepCopy(), `{"spec":{"updateStrategy":{"primary":null}}}`)
-			upgraded, _ = keepsWayBack(t, l.c, earlier, later)
+			becomes(t, c, heavyTimeout, wayBackKept)
 		})
+		upgraded, _ := keepsWayBack(t, l.c, earlier, later)
 		for end := time.Now().Add(*wayBackTime); time.Now().Before(end); {
 			must(t, load.Flows(guarded(t)))
 			if w := read(t, c).Status.Rollout.WayBack; w.Ended != "" {
 				t.Fatalf("the way back has ended: %s", w.Ended)
 			}
 		}
+		// After the return all instances are clones of one, so their rows are compared now.
+		install(t, c).shows(t, []string{"Every replica has the primary's"}, "verify", "--timeout", heavyTimeout.String())
 		back := failsNoRequest(t, clients, func() { returnTo(t, upgraded, earlier) })
 		t.Logf("the write gap of the return was %s, and that of the switchover %s", back, switchover)
-		// The others still have the rows that the later series wrote, which their clones are about to replace.
 		failsNoRequest(t, clients, func() { runsVersion(t, upgraded, earlier, 1) })
 	})
 	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")

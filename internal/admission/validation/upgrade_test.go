@@ -46,10 +46,31 @@ func TestSeriesUpgradeWarnsOfThePointOfNoReturn(t *testing.T) {
 	old.Spec.Version, old.Spec.Backup, old.Status.MySQL = "8.4.2", nil, &mysqlv1.MySQLStatus{Version: "8.4.2"}
 	updated := old.DeepCopy()
 	updated.Spec.Version = "9.7.4"
-	if got := strings.Join(NewWarnings(old, updated), "\n"); !strings.Contains(got, "cannot be undone") || !strings.Contains(got, "no backup") {
+	if got := strings.Join(NewWarnings(old, updated), "\n"); !strings.Contains(got, "WayBack is True") || !strings.Contains(got, "no backup") {
 		t.Errorf("warnings = %q", got)
+	}
+	updated.Spec.Replicas = new(int32(2))
+	if got := strings.Join(NewWarnings(old, updated), "\n"); !strings.Contains(got, "cannot be undone") || !strings.Contains(got, "needs three instances") {
+		t.Errorf("warnings for two instances = %q", got)
 	}
 	if got := warnOfSeriesUpgrade(updated, old); got != nil {
 		t.Errorf("reverting the upgrade warns: %q", got)
+	}
+}
+
+func TestWayBackAllowsItsSeriesAndWarnsOfItsEnd(t *testing.T) {
+	old := valid()
+	old.Spec.Version, old.Status.MySQL = "9.7.4", &mysqlv1.MySQLStatus{Version: "9.7.4"}
+	old.Status.Rollout = &mysqlv1.RolloutStatus{WayBack: &mysqlv1.WayBackStatus{Series: "8.4"}}
+	updated := old.DeepCopy()
+	for to, allowed := range map[string]bool{"8.4.2": true, "8.0.32": false} {
+		updated.Spec.Version = to
+		if errs := ValidateUpdate(old, updated); (len(errs) == 0) != allowed {
+			t.Errorf("the change to %s: %v", to, errs)
+		}
+	}
+	updated.Spec.Version, updated.Spec.Replicas = "9.7.4", new(int32(2))
+	if got := strings.Join(NewWarnings(old, updated), "\n"); !strings.Contains(got, "ends the way back to MySQL 8.4") {
+		t.Errorf("warnings = %q", got)
 	}
 }

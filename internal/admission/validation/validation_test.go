@@ -119,7 +119,8 @@ func createRows() map[string]row {
 			func(s *spec) { s.Autopilot.Guard = &mysqlv1.AutopilotGuard{MaxIdleInTransaction: duration(0)} },
 			"spec.autopilot.guard.maxIdleInTransaction", messageMaxIdleInTransaction,
 		},
-		"a negative soak": {func(s *spec) { s.UpdateStrategy.Soak = duration(-1) }, "spec.updateStrategy.soak", messageSoak},
+		"a negative soak":     {func(s *spec) { s.UpdateStrategy.Soak = duration(-1) }, "spec.updateStrategy.soak", messageSoak},
+		"a negative way back": {func(s *spec) { s.UpdateStrategy.WayBack = duration(-1) }, "spec.updateStrategy.wayBack", messageWayBack},
 		"an update timeout of a second": {
 			func(s *spec) { s.UpdateStrategy.Timeout = duration(time.Second) }, "spec.updateStrategy.timeout", messageUpdateTimeout,
 		},

@@ -20,6 +20,19 @@ func TestLastResortIsChosenOnlyIfItIsBetter(t *testing.T) {
 	}.check(t)
 }
 
+func TestWithheldReplicaTakesOverOnlyFromATerminatingPrimary(t *testing.T) {
+	target := func(edits ...func(*View)) string {
+		v := sample(edits...)
+		v.Instances[0].Leaving, v.Instances[1].Withheld, v.Instances[2].Withheld = true, "it is old", "it is old"
+		name, wait := SwitchoverTarget(v)
+		return name + wait
+	}
+	cases{
+		"a node drain":  {target(), "it is old"},
+		"a deleted pod": {target(func(v *View) { v.Instances[0].Deleting = true }), "c-1"},
+	}.check(t)
+}
+
 func TestDonorIsInTheCloneGroupOfTheRecipient(t *testing.T) {
 	donor := func(groups ...string) string {
 		v := sample()

@@ -41,11 +41,13 @@ type fixture struct {
 
 	mu      sync.Mutex
 	reports map[string]*wire.Snapshot
+	ignored []string
 }
 
 func (f *fixture) SetBound(_ context.Context, key instances.Key, request *wire.SetBoundRequest) error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
+	f.ignored = request.GetIgnored()
 	f.reports[key.Instance] = &wire.Snapshot{
 		Instance: key.Instance, Server: &wire.Server{}, CatchUp: f.reports[key.Instance].GetCatchUp(), MaxCatchUpMilliseconds: new(request.GetMilliseconds()),
 	}
@@ -229,5 +231,19 @@ func TestUpdateBoundsCatchUpOnlyWhileItAwaitsABacklog(t *testing.T) {
 		end()
 		f.reconcile("", "")
 		f.wantBound(0)
+	}
+}
+
+func TestReturnBoundsTheCatchUpOfItsTargetOnly(t *testing.T) {
+	f := newFixture(t)
+	f.patch(`{"spec": {"failover": null}}`)
+	f.must(f.api.Status().Patch(t.Context(), f.cluster, client.RawPatch(types.MergePatchType, []byte(`{"status": {
+		"instances": [{"name": "db-1"}, {"name": "db-2"}],
+		"rollout": {"waitingFor": "CatchUp", "wayBack": {"series": "8.4", "instance": "db-1"}}}}`))))
+	for _, step := range [][2]string{{"9.7.4", "db-1"}, {"8.4.2", "db-2"}} {
+		f.patch(`{"spec": {"version": "` + step[0] + `"}}`)
+		if f.reconcile("", ""); strings.Join(f.ignored, ",") != step[1] {
+			t.Errorf("with version %s, %v are ignored, want %s", step[0], f.ignored, step[1])
+		}
 	}
 }

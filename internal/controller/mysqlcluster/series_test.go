@@ -27,19 +27,22 @@ func TestSeriesChangeIsComparedWithTheData(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, step := range []struct {
-		data, to string
-		refused  bool
+		data, wayBack, to string
+		refused           bool
 	}{
-		{"8.0.32", "9.7.4", true},
-		{"8.0.32", "8.4.2", false},
-		{"8.0.32", "9.7.4", true},
-		{"8.0.32", "8.0.32", false},
-		{"8.0.32", "8.4.2", false},
-		{"8.4.2", "8.0.32", true},
-		{"8.4.2", "9.7.4", false},
-		{"9.7.4", "8.4.2", true},
+		{"8.0.32", "", "9.7.4", true},
+		{"8.0.32", "", "8.4.2", false},
+		{"8.0.32", "", "9.7.4", true},
+		{"8.0.32", "", "8.0.32", false},
+		{"8.0.32", "", "8.4.2", false},
+		{"8.4.2", "", "8.0.32", true},
+		{"8.4.2", "", "9.7.4", false},
+		{"9.7.4", "", "8.4.2", true},
+		{"9.7.4", "8.4", "8.0.32", true},
+		{"9.7.4", "8.4", "8.4.2", false},
 	} {
 		cluster.Status.MySQL = &mysqlv1.MySQLStatus{Version: step.data}
+		cluster.Status.Rollout = &mysqlv1.RolloutStatus{WayBack: &mysqlv1.WayBackStatus{Series: step.wayBack}}
 		if err := c.Status().Update(t.Context(), cluster); err != nil {
 			t.Fatal(err)
 		}

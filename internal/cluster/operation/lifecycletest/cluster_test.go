@@ -235,7 +235,7 @@ func (w *world) rolloutView() rollout.View {
 	strategy, running, versions := w.cluster.Spec.UpdateStrategy, w.operations(), w.versionView()
 	view := rollout.View{
 		Bootstrapped: w.ha().Bootstrapped, Primary: w.ha().Primary, Instances: w.rolloutInstances(), Request: w.restart,
-		
+
 		Update: rollout.Update{
 			Now: w.now, Desired: w.desired.Name, Template: w.set.revision, Progress: w.progress(),
 			WayBack: wayback.Next(w.wayBackView()), Returning: wayback.IsRequested(w.cluster),

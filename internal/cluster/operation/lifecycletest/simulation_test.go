@@ -28,8 +28,8 @@ const (
 	coveringSeeds = 20000
 )
 
-// TestSimulation plays each seed with a cluster on its own, with one that has a way back, and with one that imports or is
-// a site.
+// TestSimulation plays each seed with a cluster on its own, with one that has a way back, and with one that imports
+// or is a site.
 func TestSimulation(t *testing.T) {
 	// The model has every operation but the deletion of the cluster.
 	t.Run("alone", func(t *testing.T) {

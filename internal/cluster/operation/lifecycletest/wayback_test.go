@@ -49,7 +49,7 @@ var endingActions = []action{
 	}},
 }
 
-// newUpgradedWorld returns a cluster whose primary has just been upgraded. For even seeds, nothing may end its way back.
+// newUpgradedWorld returns a cluster whose primary has just been upgraded. For even seeds, its way back must last.
 func newUpgradedWorld(seed uint64, planted bug) *world {
 	w := newWorld(seed, planted)
 	w.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Replicas = new(3 + w.rng.Int32N(2)) })
