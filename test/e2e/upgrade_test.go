@@ -23,6 +23,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
@@ -72,7 +73,8 @@ func runsVersion(t *testing.T, before *mysqlv1.MySQLCluster, version string, swi
 	eventually(t, upgradeTimeout, func() error {
 		now = read(t, before)
 		r := now.Status.Rollout
-		if now.Status.ObservedGeneration != now.Generation || r == nil || r.WaitingFor != "" ||
+		if now.Status.ObservedGeneration != now.Generation || r == nil || r.WaitingFor != "" || r.Revision != revision.Of(now).Name ||
+			len(r.PendingInstances) > 0 ||
 			slices.ContainsFunc(now.Status.Instances, func(i mysqlv1.InstanceStatus) bool {
 				return i.Version != version && i.Name != now.Status.WayBack().Instance
 			}) {
