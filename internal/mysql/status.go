@@ -254,11 +254,27 @@ func gatherChannel(ctx context.Context, conn *sql.Conn, st *Status) error {
 		if row["Channel_Name"] == feedChannel {
 			target = &st.Feed
 		}
+		if err := addWorkerError(ctx, conn, row); err != nil {
+			return err
+		}
 		if *target, err = channel(row); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// addWorkerError replaces the coordinator's error, which has neither the table nor the cause, with that of the worker
+// that failed first. The workers that wait for it report 3030.
+func addWorkerError(ctx context.Context, conn *sql.Conn, row map[string]string) error {
+	if row["Last_SQL_Error"] == "" {
+		return nil
+	}
+	var number, message string
+	return resultset.Each(ctx, conn, `SELECT LAST_ERROR_NUMBER, LAST_ERROR_MESSAGE
+		FROM performance_schema.replication_applier_status_by_worker
+		WHERE CHANNEL_NAME = ? AND LAST_ERROR_NUMBER NOT IN (0, 3030) ORDER BY LAST_ERROR_TIMESTAMP LIMIT 1`,
+		[]any{&number, &message}, func() { row["Last_SQL_Errno"], row["Last_SQL_Error"] = number, message }, row["Channel_Name"])
 }
 
 // attempt matches the retry counter in an error message. It changes every second, which would update the cluster's
