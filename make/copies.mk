@@ -3,7 +3,7 @@
 # SCHEMAS is the number of seeds, starting at SEED.
 SCHEMAS ?= 500
 FEATURES ?= all
-COPIES ?= cluster import clone tables verify
+COPIES ?= cluster import clone tables verify way-back
 
 # The cluster's tests take the longest, so the others run beside them.
 copy_runs = $(patsubst import,$(if $(shell command -v micromamba),import-5.7 import-8.0,import-default),$(COPIES))
@@ -25,12 +25,16 @@ test-copies: ## Send SCHEMAS=500 generated schemas, from SEED=0 on, through back
 	@status=0; $(MAKE) --no-print-directory --keep-going --jobs=2 --output-sync=target $(copy_runs:%=copies-%) || status=$$?; \
 	grep -ahoE '(total of|NOT RUN:) .*' $(COPY_LOGS)/*.log; exit $$status
 
-.PHONY: $(addprefix copies-,cluster verify tables clone import-default import-5.7 import-8.0)
+.PHONY: $(addprefix copies-,cluster verify way-back tables clone import-default import-5.7 import-8.0)
 copies-cluster:
 	$(default_mysql_bin); $(call copy_test,instance/instancetest,Survive)
 
 copies-verify:
 	$(default_mysql_bin); $(call copy_test,instance/instancetest,Reveal)
+
+copies-way-back:
+	if command -v micromamba >/dev/null; then $(install_series); $(call copy_test,instance/instancetest,Reach); \
+	else echo "NOT RUN: the way back to MySQL 8.4 and 8.0 needs micromamba" | tee $(COPY_LOGS)/$@.log; fi
 
 copies-tables:
 	$(default_mysql_bin); $(call copy_test,backup/undo)

@@ -96,6 +96,13 @@ test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run only the tests that use a
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
 	$(call gotest,mysql-$(MYSQL_SERIES),.,-shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
 
+# install_series installs every series, and makes the newest the default of the tests.
+install_series = for series in 8.0 8.4 9.7; do $(call mysql_bin,KEELSON_MYSQL_BIN,'$$series'); done
+
+.PHONY: test-way-back
+test-way-back: needs-micromamba $(TOOL_gotestsum) ## Replicate from each MySQL series to the previous one (needs micromamba).
+	$(install_series); $(call gotest,way-back,.,-count=1 -run '^TestGeneratedSchemasReach' ./internal/instance/instancetest)
+
 # OLDEST_SOURCE is conda-forge's release of the oldest MySQL series that the feed reads.
 OLDEST_SOURCE := 5.7.20
 OLDEST_SOURCE_DIR := $(KEELSON_CACHE)/components/mysql-$(OLDEST_SOURCE)

@@ -12,8 +12,6 @@ import (
 )
 
 // restartWith restarts an instance with another mysqld, and sends the command for which it must then wait.
-//
-//nolint:unparam // the name keeps the tests readable
 func (w *world) restartWith(name, bin string, change func(*wire.VersionOrder)) {
 	w.t.Helper()
 	n := w.instances[name]

@@ -88,7 +88,7 @@ func (v *verifier) plantInTable(table tables.Name, turn int) string {
 		{"value", "db-1", "UPDATE %s SET n = n + 100000 LIMIT 1"},
 		{"missing row", "db-1", "DELETE FROM %s LIMIT 1"},
 		{"extra row", "db-0", "DELETE FROM %s LIMIT 1"},
-		{"definition", "db-1", "ALTER TABLE %s COMMENT 'planted'"},
+		{"definition", "db-1", "ALTER TABLE %s STATS_SAMPLE_PAGES = 7"},
 	}
 	isEmpty := v.admin("db-0").query("SELECT COUNT(*) FROM "+table.String()) == "0"
 	for _, c := range changes[turn%len(changes):] {

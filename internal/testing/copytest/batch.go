@@ -54,18 +54,51 @@ func (b *Batch) Omit(feature generate.Feature) {
 // Create generates the schemas and loads them. From MySQL 8.0 on, the server needs the time zone tables.
 func (b *Batch) Create(t *testing.T, source *sql.DB) {
 	t.Helper()
+	b.generate(b.readSeries(t, source))
+	b.load(t, source, b.Schemas)
+}
+
+// CreateAcross loads half of the schemas before an upgrade, and the others on the server that it returns. They have
+// the syntax of MySQL 8.4, which excludes the VECTOR type.
+func (b *Batch) CreateAcross(t *testing.T, old *sql.DB, upgrade func() *sql.DB) {
+	t.Helper()
+	b.generate(84)
+	var before, after []generate.Schema
+	for _, s := range b.Schemas {
+		if s.Seed%2 == 0 {
+			after = append(after, s)
+		} else {
+			before = append(before, s)
+		}
+	}
+	b.load(t, old, before)
+	b.load(t, upgrade(), after)
+}
+
+func (b *Batch) readSeries(t *testing.T, source *sql.DB) int {
+	t.Helper()
 	var release string
 	var major, minor int
 	err := source.QueryRowContext(t.Context(), "SELECT @@version").Scan(&release)
 	if _, invalid := fmt.Sscanf(release, "%d.%d", &major, &minor); err != nil || invalid != nil {
 		t.Fatalf("read the source's version: %v", errors.Join(err, invalid))
 	}
-	if b.source = source; !b.Outside {
+	if !b.Outside {
 		b.variables = fmt.Sprintf(" MYSQL_SERIES=%d.%d", major, minor)
 	}
+	return 10*major + minor
+}
+
+func (b *Batch) generate(series int) {
 	for i := range b.count {
-		s := generate.New(b.first+i, generate.Options{Features: b.features, Series: 10*major + minor, Outside: b.Outside})
-		b.Schemas = append(b.Schemas, s)
+		b.Schemas = append(b.Schemas, generate.New(b.first+i, generate.Options{Features: b.features, Series: series, Outside: b.Outside}))
+	}
+}
+
+func (b *Batch) load(t *testing.T, source *sql.DB, loaded []generate.Schema) {
+	t.Helper()
+	b.source = source
+	for _, s := range loaded {
 		discard(b.session(t, s, s.Create))
 	}
 }
