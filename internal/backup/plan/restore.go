@@ -83,31 +83,30 @@ type planner struct {
 // ForRestore decides what to restore. It returns a RefusalError if the stored data cannot reach the target, and that is
 // a VersionError if it can on another version of MySQL.
 func ForRestore(store Store, timelines Timelines, request Request) (Restore, error) {
-	p, h, set, err := resolve(store, timelines, request)
+	p := planner{store: store, timelines: timelines, request: request}
+	h, set, err := resolve(&p)
 	if err != nil {
 		return Restore{}, err
 	}
 	return p.reachOnServer(h, set)
 }
 
-// resolve finds the timeline and the transactions of a request's target.
-func resolve(store Store, timelines Timelines, request Request) (p planner, h History, set gtid.Set, err error) {
-	transaction, err := gtid.Parse(request.transaction())
-	if err != nil || transaction.Count() > 1 {
-		return p, h, set, refuse("%q is not one GTID; write it as UUID:NUMBER", request.transaction())
+// resolve finds the timeline and the transactions of the request's target, and completes the planner.
+func resolve(p *planner) (h History, set gtid.Set, err error) {
+	if p.transaction, err = gtid.Parse(p.request.transaction()); err != nil || p.transaction.Count() > 1 {
+		return h, set, refuse("%q is not one GTID; write it as UUID:NUMBER", p.request.transaction())
 	}
-	p = planner{store: store, timelines: timelines, request: request, transaction: transaction}
 	if h, err = p.history(); err != nil {
-		return p, h, set, err
+		return h, set, err
 	}
-	if _, found := h.backup(request.SnapshotID); request.SnapshotID != "" && !found {
-		return p, h, set, h.explain(refuse("backup %s does not exist in timeline %s; retention may have deleted it",
-			request.SnapshotID, h.Timeline.ID))
+	if _, found := h.backup(p.request.SnapshotID); p.request.SnapshotID != "" && !found {
+		return h, set, h.explain(refuse("backup %s does not exist in timeline %s; retention may have deleted it",
+			p.request.SnapshotID, h.Timeline.ID))
 	}
 	if set, err = p.targetSet(h); err == nil {
 		p.point, err = p.describe(h, set)
 	}
-	return p, h, set, err
+	return h, set, err
 }
 
 // Fallback plans the restore of exactly the same transactions as a failed one, without the unusable backups. It

@@ -44,7 +44,8 @@ func (r Restore) OtherSeriesAdvice(server version.MySQL) string {
 // VersionFor returns the version of MySQL on which a target is best restored: the one that the cluster ran at that
 // point, if a backup allows it. It is zero for the dump of an external server, which any version may load.
 func VersionFor(store Store, timelines Timelines, request Request) (version.MySQL, error) {
-	p, h, set, err := resolve(store, timelines, request)
+	p := planner{store: store, timelines: timelines, request: request}
+	h, set, err := resolve(&p)
 	if err != nil || p.point == nil {
 		return version.MySQL{}, err
 	}
@@ -69,13 +70,25 @@ func (p planner) describe(h History, set gtid.Set) (*point, error) {
 	if err != nil || chain == nil || chain[0].Timeline == ExternalTimeline || chain[0].version() == (version.MySQL{}) {
 		return nil, err
 	}
-	at := &point{version: chain[0].version(), base: chain[0].version()}
+	at := h.pointAt(set, chain[0].version(), p.request)
+	if p.request.namesOnlyBackup() || len(at.held) == 0 {
+		at.version, at.held = at.base, append(at.held, at.base.Series())
+	}
+	if p.request.Set != nil { // it repeats a restore that this server has verified
+		at.held = append(at.held, p.request.Server.Series())
+	}
+	return &at, nil
+}
+
+// pointAt returns what the runs record about a set.
+func (h History) pointAt(set gtid.Set, base version.MySQL, request Request) point {
+	at := point{version: base, base: base}
 	for _, run := range h.Runs {
 		v, err := version.ParseMySQL(run.MySQLVersion)
 		switch {
 		case err != nil: // an earlier release wrote it
 		case set.Contains(run.Start) && run.End.Contains(set):
-			if len(at.held) == 0 || p.request.follows(run.Run) {
+			if len(at.held) == 0 || request.follows(run.Run) {
 				at.version = v
 			}
 			at.held = append(at.held, v.Series())
@@ -83,13 +96,7 @@ func (p planner) describe(h History, set gtid.Set) (*point, error) {
 			at.returned = v.Series()
 		}
 	}
-	if p.request.namesOnlyBackup() || len(at.held) == 0 {
-		at.version, at.held = at.base, append(at.held, at.base.Series())
-	}
-	if p.request.Set != nil { // it repeats a restore that this server has verified
-		at.held = append(at.held, p.request.Server.Series())
-	}
-	return at, nil
+	return at
 }
 
 // follows reports whether the target is after the beginning of a run, given that the run began with the target's set.

@@ -22,7 +22,7 @@ func (c *cluster) switchTo(v string) *cluster {
 	return c
 }
 
-func clusterOn(v string) *cluster { return newStore().cluster("a", "", gtid.Set{}).switchTo(v) }
+func clusterOn84() *cluster { return newStore().cluster("a", "", gtid.Set{}).switchTo(v84) }
 
 func (c *cluster) point() plan.Request { return plan.Request{GTID: c.write(2)[0].GTID} }
 
@@ -50,7 +50,7 @@ func (c *cluster) expectVersion(t *testing.T, request plan.Request, want string)
 }
 
 func TestSeriesAcrossAnUpgrade(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	old := c.backup(plan.Physical, week)
 	before := c.point()
 	unbacked := c.switchTo(v97).point()
@@ -73,7 +73,7 @@ func TestSeriesAcrossAnUpgrade(t *testing.T) {
 
 func TestSeriesOfABackupThatCannotBeUpgraded(t *testing.T) {
 	for _, method := range []plan.Method{plan.Logical, plan.Snapshot} {
-		c := clusterOn(v84)
+		c := clusterOn84()
 		old := c.backup(method, week)
 		unbacked := c.switchTo(v97).point()
 		unbacked.OwnSeries = true
@@ -84,7 +84,7 @@ func TestSeriesOfABackupThatCannotBeUpgraded(t *testing.T) {
 }
 
 func TestSeriesOfAnIdleCluster(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	old := c.backup(plan.Physical, week)
 	c.write(1)
 	earlier := c.tick()
@@ -100,7 +100,7 @@ func TestSeriesOfAnIdleCluster(t *testing.T) {
 }
 
 func TestSeriesOfAnArchiveWithoutVersions(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	old := c.backup(plan.Physical, week)
 	unbacked := c.switchTo(v97).point()
 	for i := range c.history.Runs {
@@ -111,7 +111,7 @@ func TestSeriesOfAnArchiveWithoutVersions(t *testing.T) {
 }
 
 func TestSeriesAcrossAReturnAndASecondUpgrade(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	old := c.backup(plan.Physical, week)
 	upgraded := c.switchTo(v97).backup(plan.Physical, week)
 	during := c.point()
@@ -135,7 +135,7 @@ func TestSeriesAcrossAReturnAndASecondUpgrade(t *testing.T) {
 }
 
 func TestRetentionKeepsABackupOfTheSeriesOfAReturn(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	old := c.backup(plan.Physical, time.Hour)
 	c.switchTo(v97).write(1)
 	upgraded := c.backup(plan.Physical, time.Hour)
@@ -152,7 +152,7 @@ func TestRetentionKeepsABackupOfTheSeriesOfAReturn(t *testing.T) {
 }
 
 func TestRetentionDeletesTheBackupsFromBeforeAnUpgrade(t *testing.T) {
-	c := clusterOn(v84)
+	c := clusterOn84()
 	c.backup(plan.Physical, time.Hour)
 	upgraded := c.switchTo(v97).backup(plan.Physical, time.Hour)
 	c.write(1)

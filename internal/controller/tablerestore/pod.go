@@ -89,9 +89,7 @@ func (r *Reconciler) namedBackup(ctx context.Context, s *state) (backup *mysqlv1
 func (r *Reconciler) runAttempt(ctx context.Context, s *state, aborted bool) (taskpod.Observation, error) {
 	attempt := s.attempt()
 	attempt.Stored = attempt.Stored || aborted
-	if !aborted {
-		attempt.Images = backuppod.Images{Cluster: s.cluster, Platform: r.Platform}
-	}
+	attempt.Images = backuppod.Images{Cluster: s.cluster, Platform: r.Platform}
 	attempt.Build = func() (pod backuppod.Pod, _ error) {
 		s.restore.Status.Progress = &mysqlv1.Progress{Stage: task.StageStarting}
 		backup, problem, err := r.namedBackup(ctx, s)
