@@ -150,6 +150,7 @@ func TestBackupRestoresEveryPointAcrossAnUpgradeAndAReturn(t *testing.T) {
 	w.grow("db-1")
 	w.switchTo("db-1")
 	unbacked := w.cascade()
+	w.cascade() // so that the next backup does not fit that point
 	w.on(laterSeries)
 	w.expectNoIncrement("last")
 	if got := w.backupOf("db-1", "upgraded", plan.Physical); got.Error != "" || got.Backup.MySQLVersion != laterSeries {
