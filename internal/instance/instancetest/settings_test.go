@@ -17,9 +17,9 @@ import (
 )
 
 // configure gives every instance these settings of spec.mysql.config at its next start.
-func (w *world) configure(config map[string]string) {
+func (w *world) configure(config map[string]string, myCnf ...string) {
 	w.t.Helper()
-	settings, err := json.Marshal(mycnf.Settings{Config: mycnf.Merge(config, "")})
+	settings, err := json.Marshal(mycnf.Settings{Config: mycnf.Merge(config, strings.Join(myCnf, "\n"))})
 	w.must(err)
 	for _, n := range w.instances {
 		w.must(os.WriteFile(n.setup.Paths.Settings(), settings, 0o600))

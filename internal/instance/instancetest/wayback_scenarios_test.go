@@ -43,6 +43,9 @@ func cascadesArrive(v *wayBack) {
 	old := v.admin("db-1")
 	old.expect("SELECT GROUP_CONCAT(n, '>', a ORDER BY n) FROM family.b", "2>20,3>3,60>20")
 	old.expect("SELECT COUNT(*) FROM family.d WHERE c IS NULL AND n IN (1, 3, 4)", "3")
+	if v.nativeKeys { // in its SQL layer, MySQL 9.7.4 itself leaves orphans at this depth
+		old.expect("SELECT COUNT(*) FROM family.c WHERE b NOT IN (SELECT n FROM family.b)", "0")
+	}
 	old.expect("SELECT COUNT(*) = 0 FROM family.fired", map[bool]string{true: "1", false: "0"}[v.nativeKeys])
 	v.admin("db-0").exec("DROP DATABASE family")
 }

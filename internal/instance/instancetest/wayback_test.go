@@ -44,14 +44,14 @@ func eachUpgrade(t *testing.T, test func(t *testing.T, old, next string)) {
 }
 
 // newWayBack returns the cluster before its upgrade.
-func newWayBack(t *testing.T, old, next string, config map[string]string) *wayBack {
+func newWayBack(t *testing.T, old, next, zone string, nativeKeys bool) *wayBack {
 	t.Helper()
 	w := newSerialWorld(t, 2)
-	w.configure(config)
+	w.configure(map[string]string{mycnf.TimeZone: zone}, fmt.Sprint("loose-innodb_native_foreign_keys = ", nativeKeys))
 	for _, n := range w.instances {
 		n.setup.Paths.Mysqld = filepath.Join(mysqld.BinOf(t, old), "mysqld")
 	}
-	v := &wayBack{verifier: newVerifier(w), next: next}
+	v := &wayBack{verifier: newVerifier(w), next: next, nativeKeys: nativeKeys || next == "8.4.2"}
 	w.script("db-0", "CREATE USER author IDENTIFIED BY 'author'; GRANT ALL ON *.* TO author WITH GRANT OPTION")
 	return v
 }
@@ -63,14 +63,14 @@ func (v *wayBack) author() *sql.DB {
 // upgrade converts db-0 while it is a replica, and makes it the primary again.
 func (v *wayBack) upgrade() {
 	v.t.Helper()
-	v.changePrimary()
-	v.shrink("db-0")
+	v.closeGently()
+	v.promote("db-1")
+	v.catchUp("db-0")
 	v.restartWith("db-0", mysqld.BinOf(v.t, v.next), func(*wire.VersionOrder) {})
 	v.learn("db-0")
 	v.grow("db-0")
 	v.changePrimary()
 	v.admin("db-0").expect("SELECT SUBSTRING_INDEX(VERSION(), '-', 1)", v.next)
-	v.nativeKeys = v.admin("db-0").query("SHOW VARIABLES WHERE Variable_name = 'innodb_native_foreign_keys' AND Value = 'OFF'") == ""
 }
 
 // expectApplied waits until the old instance has applied everything.
@@ -110,9 +110,7 @@ func TestGeneratedSchemasReachThePreviousSeriesOrEndTheWayBack(t *testing.T) {
 		t.Helper()
 		copytest.Run(t, "way-back", func(t *testing.T, b *copytest.Batch) {
 			t.Helper()
-			v := newWayBack(t, old, next, map[string]string{
-				mycnf.TimeZone: b.Zone(), "loose-innodb_native_foreign_keys": copytest.Choose(b, "OFF", "ON"),
-			})
+			v := newWayBack(t, old, next, b.Zone(), copytest.Choose(b, false, true))
 			b.Omit(generate.Renumber) // it stops a replica of any series
 			b.CreateAcross(t, v.author(), func() *sql.DB { v.upgrade(); return v.author() })
 			b.WhilePrepared(t, func() {})
