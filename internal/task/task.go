@@ -162,7 +162,8 @@ type Backup struct {
 	Keep int `json:"keep,omitempty"`
 	// WindowDays is how far back the binlog archive must reach. With zero, no archived binlog is deleted.
 	WindowDays int `json:"windowDays,omitempty"`
-	// Shortened and HandedOver are those of plan.Retention.
+	// WayBack, Shortened and HandedOver are those of plan.Retention.
+	WayBack    string   `json:"wayBack,omitempty"`
 	Shortened  []string `json:"shortened,omitempty"`
 	HandedOver []string `json:"handedOver,omitempty"`
 	// Yielding are the backups that may be deleted early, in this order, if the first store is full.

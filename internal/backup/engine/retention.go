@@ -71,7 +71,7 @@ func (p *pruning) run(ctx context.Context, t task.Task) error {
 	policy := plan.Retention{
 		Now: now, Writer: t.Writer, Window: time.Duration(request.WindowDays) * day,
 		Schedule: request.Schedule, Keep: request.Keep, Shortened: request.Shortened, HandedOver: request.HandedOver,
-		Suspect: t.Suspect, Pins: p.pins, Yield: p.yield,
+		Suspect: t.Suspect, Pins: p.pins, Yield: p.yield, WayBack: request.WayBack,
 	}
 	list, err := store.decide(func() ([]plan.Expired, error) {
 		return plan.ForRetention(store, timelines, currentTimeline(timelines, t.Timeline), policy)

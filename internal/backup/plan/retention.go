@@ -25,6 +25,8 @@ type Retention struct {
 	Yield string
 	// HandedOver are timelines whose cluster, according to the user, no longer exists.
 	HandedOver []string
+	// WayBack is the earlier MySQL series to which the cluster can still return, or "".
+	WayBack string
 	// Suspect adds to the backups that the manifests list as suspect.
 	Suspect []string
 	Pins    Pins
@@ -94,7 +96,7 @@ func (p Retention) forTimeline(store Store, h History) (Expired, error) {
 	if p.Window == 0 || len(h.Runs) == 0 {
 		return Expired{Backups: h.allBut(keep)}, nil
 	}
-	oldest := h.acrossReturn(full, h.lastTrusted(full[:countUpTo(full, p.Now.Add(-p.Window))], p.Suspect))
+	oldest := p.acrossReturn(h, full, h.lastTrusted(full[:countUpTo(full, p.Now.Add(-p.Window))], p.Suspect))
 	base := full[max(oldest, p.firstAfterYield(h, full, keep))]
 	keep[base.ID] = true
 	h.keepFirstAfterGaps(base, keep)

@@ -159,22 +159,21 @@ func (p planner) best(h History, set gtid.Set) (_ version.MySQL, restore Restore
 }
 
 // acrossReturn moves the index of the oldest full backup that is kept. If the cluster has gone back to an earlier
-// series after that backup, the points of that series need one of their own.
-func (h History) acrossReturn(full []Manifest, oldest int) int {
+// series after that backup, or still can, the points of that series need one of their own.
+func (p Retention) acrossReturn(h History, full []Manifest, oldest int) int {
 	if oldest < 0 {
 		return oldest
 	}
-	base := full[oldest]
+	base, needed := full[oldest], []string{p.WayBack}
 	for i, run := range h.Runs {
-		earlier, err := version.ParseMySQL(run.MySQLVersion)
-		endedBefore := i+1 < len(h.Runs) && !h.Runs[i+1].Created.After(base.Time)
-		if err != nil || endedBefore || !base.version().Upgrades(earlier) {
-			continue
+		v, err := version.ParseMySQL(run.MySQLVersion)
+		if err == nil && (i+1 == len(h.Runs) || h.Runs[i+1].Created.After(base.Time)) {
+			needed = append(needed, v.Series())
 		}
-		for j, backup := range slices.Backward(full[:oldest]) {
-			if earlier.Opens(backup.version()) {
-				return j
-			}
+	}
+	for i, backup := range slices.Backward(full[:oldest]) {
+		if v := backup.version(); base.version().Upgrades(v) && slices.Contains(needed, v.Series()) {
+			return i
 		}
 	}
 	return oldest

@@ -151,13 +151,16 @@ func TestRetentionKeepsABackupOfTheSeriesOfAReturn(t *testing.T) {
 	}
 }
 
-func TestRetentionDeletesTheBackupsFromBeforeAnUpgrade(t *testing.T) {
+func TestRetentionKeepsABackupFromBeforeAnUpgradeForTheWayBack(t *testing.T) {
 	c := clusterOn84()
 	c.backup(plan.Physical, time.Hour)
 	upgraded := c.switchTo(v97).backup(plan.Physical, time.Hour)
 	c.write(1)
-	if c.prune(t, plan.Retention{Window: c.now.Sub(upgraded.Time)}); len(c.history.Backups) != 1 {
-		t.Errorf("%d backups remain", len(c.history.Backups))
+	if c.prune(t, plan.Retention{Window: c.now.Sub(upgraded.Time), WayBack: "8.4"}); c.history.Backups[0].MySQLVersion != v84 {
+		t.Error("the backup for a return was deleted")
+	}
+	if c.prune(t, plan.Retention{Window: c.now.Sub(upgraded.Time)}); len(c.history.Backups) != 1 || c.history.Backups[0].ID != upgraded.ID {
+		t.Errorf("without a way back, %+v remain", c.history.Backups)
 	}
 }
 

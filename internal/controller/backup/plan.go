@@ -33,6 +33,7 @@ func attemptPod(backup *mysqlv1.MySQLBackup, in resources.Input) (backuppod.Pod,
 		Schedule:      backup.Annotations[naming.AnnotationSchedule],
 		Donors:        donors(in.Cluster),
 		HandedOver:    spec.HandedOver(in.Cluster),
+		WayBack:       in.Cluster.Status.WayBack().Series,
 		RetentionDays: int(cmp.Or(backup.Spec.RetentionDays, mysqlv1.DefaultRetentionDays)),
 	}
 	if keep, err := strconv.Atoi(backup.Annotations[naming.AnnotationKeep]); err == nil && pod.Task.Backup.Schedule != "" {
