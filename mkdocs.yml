@@ -36,6 +36,7 @@ nav:
 - Operate:
   - updates.md
   - upgrades.md
+  - rehearsal.md
   - maintenance.md
   - schema-changes.md
   - autopilot.md

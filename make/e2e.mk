@@ -143,6 +143,11 @@ e2e-heavy-consumers: $(TOOL_gotestsum) $(NODE_DRIVERS)/installed
 import-sources: $(OLDEST_SOURCE_DIR)/installed $(IMPORT_DEBIAN)
 	for series in 8.0.33 8.4.2 9.7; do $(DEVCLUSTER) mysql-bin --series "$$series" || exit 1; done
 
+.PHONY: test-rehearsal
+test-rehearsal: needs-micromamba $(IMPORT_DEBIAN) $(TOOL_gotestsum) ## Rehearse the upgrade of a WordPress site from MySQL 8.4 to 9.7; needs micromamba.
+	for series in 8.4.2 9.7; do $(DEVCLUSTER) mysql-bin --series "$$series" || exit 1; done
+	$(call gotest,rehearsal,.,-tags wordpress -count=1 -timeout 20m $(if $(TESTS),-run '$(TESTS)') ./internal/task/rehearse -debian '$(IMPORT_DEBIAN)')
+
 .PHONY: bench-advice
 bench-advice: $(IMPORT_DEBIAN) ## Compare advised indexes with those of WordPress and sysbench, without Kubernetes.
 	@command -v sysbench >/dev/null || { echo 'bench-advice needs sysbench; on Debian, run: apt-get install sysbench' >&2; exit 1; }

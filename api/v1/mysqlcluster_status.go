@@ -84,6 +84,10 @@ type MySQLClusterStatus struct {
 	// +optional
 	MySQL *MySQLStatus `json:"mysql,omitempty"`
 
+	// rehearsal is the latest rehearsal of an upgrade. Do not edit it.
+	// +optional
+	Rehearsal *RehearsalStatus `json:"rehearsal,omitempty"`
+
 	// backup summarizes the backups and the recoverable range.
 	// +optional
 	Backup *ClusterBackupStatus `json:"backup,omitempty"`

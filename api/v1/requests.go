@@ -86,3 +86,22 @@ type VerifyRequest struct {
 	// +optional
 	Table string `json:"table,omitempty"`
 }
+
+// RehearseRequest requests a rehearsal of an upgrade. `kubectl mysql upgrade --check` writes it as JSON to the
+// annotation mysql.keelson.dev/rehearse. Removing the annotation stops the rehearsal.
+//
+// +kubebuilder:object:generate=false
+type RehearseRequest struct {
+	// id identifies the request.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	ID string `json:"id,omitempty"`
+	// object is the UID of the MySQLCluster. A request with another UID is ignored.
+	// +kubebuilder:validation:MaxLength=64
+	// +required
+	Object string `json:"object,omitempty"`
+	// version is the MySQL version to rehearse. The default is the one that the spec requests.
+	// +kubebuilder:validation:MaxLength=64
+	// +optional
+	Version string `json:"version,omitempty"`
+}

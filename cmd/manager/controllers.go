@@ -35,6 +35,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/sqlobject"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tenant"
+	"github.com/keelson-dev/mysql-operator/internal/controller/upgradecheck"
 	"github.com/keelson-dev/mysql-operator/internal/controller/verification"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/kube/leader"
@@ -86,6 +87,7 @@ func (f featureControllers) add(ctx context.Context, mgr ctrl.Manager) error {
 		&indexadvisor.Reconciler{
 			Tasks: runner, Observe: f.pool.Get, Platform: f.Platform, Events: f.Events, Audit: f.auditor, Metrics: tuning, Clock: f.Clock,
 		},
+		&upgradecheck.Reconciler{Tasks: runner, Platform: f.Platform, Clock: f.Clock},
 		&crashloop.Reconciler{Runner: runner, Collector: collector, Instances: f.pool, Platform: f.Platform, Events: f.Events, Clock: f.Clock},
 		&fleetupgrade.Reconciler{Client: mgr.GetClient(), Clock: f.Clock, Image: f.Platform.OperatorImage, Limit: f.options.upgradeLimit},
 		&flowcontrol.Reconciler{Client: f.Client, Observe: f.Instances.Observe, Instances: f.pool, Clock: f.Clock},

@@ -48,7 +48,7 @@ func taggedTargets(t *testing.T) map[string]string {
 	t.Helper()
 	targets := map[string]string{
 		"TestSoak": "soak", "TestLifecycleSoak": "soak-lifecycle", "TestOLM": "test-olm", "TestLimits": "test-limits",
-		"TestPlain": "test-plain", "TestStores": "test-stores", "TestAuditSurvivesOpenSearchOutage": "test-audit",
+		"TestPlain": "test-plain", "TestWordPress": "test-rehearsal", "TestStores": "test-stores", "TestAuditSurvivesOpenSearchOutage": "test-audit",
 		"TestCgroup2": "test-cgroup2", "TestRelay": "test-relay",
 	}
 	for _, group := range regexp.MustCompile(`(?m)^([a-z-]+) +(.*)`).FindAllStringSubmatch(read(t, "test/e2e/groups.txt"), -1) {

@@ -41,7 +41,7 @@ func ClusterChanged() predicate.Predicate {
 // statusOfOthers returns what other controllers report and the cluster controller depends on.
 func statusOfOthers(cluster *mysqlv1.MySQLCluster) []any {
 	return []any{
-		restoreState(cluster), importState(cluster), siteState(cluster), cluster.Status.Differences(),
+		restoreState(cluster), importState(cluster), siteState(cluster), cluster.Status.Differences(), cluster.Status.Rehearsal,
 		meta.FindStatusCondition(cluster.Status.Conditions, string(mysqlv1.ConditionInitialSQLApplied)),
 	}
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/plugin/sites"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/status"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/top"
+	"github.com/keelson-dev/mysql-operator/internal/plugin/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/verify"
 )
 
@@ -22,7 +23,7 @@ import (
 func Command(tool cli.Tool) *cobra.Command {
 	return tool.Command(
 		status.Command, status.WhyCommand, status.ReportCommand, status.AdviseCommand,
-		instances.PromoteCommand, instances.RestartCommand, instances.FenceCommand, instances.UnfenceCommand,
+		instances.PromoteCommand, instances.RestartCommand, instances.FenceCommand, instances.UnfenceCommand, upgrade.Command,
 		backup.Command, backup.ListCommand, backup.RestoreCommand, backup.DrillCommand, history.Command, verify.Command,
 		liveimport.Command, liveimport.CutoverCommand, sites.Command,
 		top.Command, top.SessionsCommand, top.KillCommand, shell.Command, logs.Command,

@@ -54,6 +54,7 @@ var Kinds = map[Kind]Traits{ //nolint:gochecknoglobals // a table that never cha
 	KindTablesCleanup: {JobName: "%[1]s-cleanup", Needs: NeedsCluster | NeedsLoader},
 	KindIndexProof:    {JobName: "index-%[1]s", Needs: needsRestore},
 	KindIndexCreate:   {JobName: "index-%[1]s", Needs: NeedsCluster | NeedsLoader},
+	KindRehearsal:     {JobName: "rehearsal-%[1]s", Needs: needsRestore},
 	KindImportCheck:   {JobName: "import-%[1]s-%[2]d", Retry: doubling(10*time.Second, 10*time.Minute), Needs: NeedsMySQL},
 	KindImportCopy:    {JobName: "import-%[1]s-%[2]d", Retry: doubling(10*time.Second, 10*time.Minute), Needs: NeedsMySQL | NeedsCluster},
 	KindArchive:       {Needs: NeedsStore | NeedsCluster},

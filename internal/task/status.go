@@ -49,6 +49,8 @@ type Status struct {
 	Import  *ImportFindings `json:"import,omitempty"`
 	Tables  *TablesResult   `json:"tables,omitempty"`
 	Indexes *IndexesResult  `json:"indexes,omitempty"`
+	// Rehearsal is set shortly before the pod exits. Only the running pod reports all that it lists.
+	Rehearsal *RehearsalResult `json:"rehearsal,omitempty"`
 	// Range is the recoverable range of the first store, as a backup or the archiver last saw it.
 	Range *plan.Range `json:"range,omitempty"`
 	// Inventory is reported by the archiver and by KindInspect.
@@ -150,7 +152,7 @@ func (s Status) TerminationMessage() []byte {
 func (s Status) shortened(limit int) Status {
 	const bytesPerItem = 40
 	s.Error, s.Archive, s.Retrying, s.Import = truncate(s.Error, limit), nil, nil, nil
-	s.NeedsTemporaryVolume = truncate(s.NeedsTemporaryVolume, limit)
+	s.NeedsTemporaryVolume, s.Rehearsal = truncate(s.NeedsTemporaryVolume, limit), s.Rehearsal.shortened()
 	if s.Backup != nil {
 		b := *s.Backup
 		b.GTIDSet = truncate(b.GTIDSet, limit)

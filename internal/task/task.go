@@ -83,6 +83,8 @@ type Task struct {
 	Site     *Site     `json:"site,omitempty"`
 	Tables   *Tables   `json:"tables,omitempty"`
 	Indexes  *Indexes  `json:"indexes,omitempty"`
+
+	Rehearsal *Rehearsal `json:"rehearsal,omitempty"`
 }
 
 // Store is one storage path.

@@ -170,6 +170,14 @@ func ForKind(kind schema.GroupVersionKind) interface{} {
 		return &apiv1.RecoverySpecApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("RecoveryTarget"):
 		return &apiv1.RecoveryTargetApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RehearsalCoverage"):
+		return &apiv1.RehearsalCoverageApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RehearsalFinding"):
+		return &apiv1.RehearsalFindingApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RehearsalReport"):
+		return &apiv1.RehearsalReportApplyConfiguration{}
+	case v1.SchemeGroupVersion.WithKind("RehearsalStatus"):
+		return &apiv1.RehearsalStatusApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReplicaDifference"):
 		return &apiv1.ReplicaDifferenceApplyConfiguration{}
 	case v1.SchemeGroupVersion.WithKind("ReplicationSpec"):

@@ -5272,6 +5272,142 @@ spec:
                 description: readyReplicas is the number of instances that are Ready.
                 format: int32
                 type: integer
+              rehearsal:
+                description: rehearsal is the latest rehearsal of an upgrade. Do not
+                  edit it.
+                properties:
+                  automatic:
+                    description: automatic is true if an upgrade has started this
+                      rehearsal, and not that request.
+                    type: boolean
+                  basis:
+                    description: basis is a hash of the versions and settings for
+                      which the result holds.
+                    maxLength: 64
+                    type: string
+                  completionTime:
+                    description: completionTime is when it ended.
+                    format: date-time
+                    type: string
+                  fromVersion:
+                    description: fromVersion is the MySQL version of the data.
+                    maxLength: 64
+                    type: string
+                  generation:
+                    description: generation is the cluster's generation at the start.
+                    format: int64
+                    type: integer
+                  message:
+                    description: message is the current step, or the cause of the
+                      failure.
+                    maxLength: 1024
+                    type: string
+                  phase:
+                    description: phase is Pending, Running, Completed or Failed.
+                    maxLength: 32
+                    type: string
+                  report:
+                    description: report is the result of a completed rehearsal. It
+                      has no literals.
+                    properties:
+                      coverage:
+                        description: coverage is how much of the workload was rehearsed.
+                        properties:
+                          comparedStatements:
+                            description: comparedStatements is how many of those also
+                              had their results compared.
+                            format: int64
+                            type: integer
+                          executions:
+                            description: executions is how often clients have run
+                              a statement.
+                            format: int64
+                            type: integer
+                          rehearsedExecutions:
+                            description: rehearsedExecutions is how many of them belong
+                              to the rehearsed statements.
+                            format: int64
+                            type: integer
+                          rehearsedStatements:
+                            description: rehearsedStatements is how many of them ran
+                              on both versions.
+                            format: int64
+                            type: integer
+                          statements:
+                            description: statements is the number of different statements
+                              of clients.
+                            format: int64
+                            type: integer
+                          unsampledExecutions:
+                            description: unsampledExecutions is how many of them MySQL
+                              keeps no sample of, such as those of prepared statements.
+                            format: int64
+                            type: integer
+                        type: object
+                      findingCount:
+                        description: findingCount is the number of findings, including
+                          those that are not listed.
+                        format: int64
+                        type: integer
+                      findings:
+                        description: findings are the statements that behave differently,
+                          the most frequent first.
+                        items:
+                          description: RehearsalFinding is a statement that behaves
+                            differently on the new version.
+                          properties:
+                            database:
+                              description: database is the statement's default database.
+                              maxLength: 64
+                              type: string
+                            detail:
+                              description: detail is the error's number and name,
+                                or the numbers of rows.
+                              maxLength: 256
+                              type: string
+                            digest:
+                              description: digest is the beginning of its digest in
+                                performance_schema.
+                              maxLength: 64
+                              type: string
+                            kind:
+                              description: kind is NewError, OtherResult, MoreRowsRead
+                                or Timeout.
+                              maxLength: 32
+                              type: string
+                            statement:
+                              description: statement is its text without literals.
+                              maxLength: 512
+                              type: string
+                          type: object
+                        maxItems: 25
+                        type: array
+                        x-kubernetes-list-type: atomic
+                      fingerprint:
+                        description: fingerprint identifies all findings for an acceptance.
+                        maxLength: 64
+                        type: string
+                      upgradeSeconds:
+                        description: upgradeSeconds is how long the new version took
+                          to start on the copy.
+                        format: int64
+                        type: integer
+                    type: object
+                  request:
+                    description: request is the ID of the last request that was taken
+                      up.
+                    maxLength: 64
+                    type: string
+                  startTime:
+                    description: startTime is when the rehearsal was asked for.
+                    format: date-time
+                    type: string
+                  toVersion:
+                    description: toVersion is the version, or the series, to which
+                      the copy is upgraded.
+                    maxLength: 64
+                    type: string
+                type: object
               replicas:
                 description: replicas is the number of instances that exist (for /scale).
                 format: int32

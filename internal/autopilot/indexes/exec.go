@@ -5,14 +5,13 @@ package indexes
 import (
 	"context"
 	"database/sql"
-	"fmt"
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/sandbox"
 )
 
 const (
-	killTimeout                        = 5 * time.Second
 	errLockWaitTimeout, errInterrupted = 1205, 1317
 	errCannotDrop, errNoKey            = 1091, 1176
 )
@@ -30,26 +29,8 @@ func execAll(ctx context.Context, db execer, list ...string) error {
 	return nil
 }
 
-// execWithin kills a statement when its time is up or the context ends. Closing its connection would not stop it.
 func execWithin(ctx context.Context, db *sql.DB, conn *sql.Conn, statement string, limit time.Duration) error {
-	var id int64
-	if err := conn.QueryRowContext(ctx, "SELECT CONNECTION_ID()").Scan(&id); err != nil {
-		return err
-	}
-	limited, cancel := context.WithTimeout(ctx, limit)
-	defer cancel()
-	killed := make(chan struct{})
-	stop := context.AfterFunc(limited, func() {
-		defer close(killed)
-		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), killTimeout)
-		defer cancel()
-		_ = execAll(ctx, db, fmt.Sprint("KILL QUERY ", id)) // the statement reports what happened to it
-	})
-	err := execAll(ctx, conn, statement)
-	if ctx.Err() != nil || !stop() {
-		<-killed
-	}
-	return err
+	return sandbox.Within(ctx, db, conn, limit, func() error { return execAll(ctx, conn, statement) })
 }
 
 // unlessRefused drops an error of the server, and keeps one of the connection.

@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/liveimport"
 	"github.com/keelson-dev/mysql-operator/internal/controller/restore"
 	"github.com/keelson-dev/mysql-operator/internal/controller/tablerestore"
+	"github.com/keelson-dev/mysql-operator/internal/controller/upgradecheck"
 	instances "github.com/keelson-dev/mysql-operator/internal/instance/client"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -102,6 +103,10 @@ func launches() map[string]launch {
 			kinds: kinds(task.KindIndexCreate, task.KindIndexProof), prepare: dueIndex, repeats: true, mayBeLost: true,
 			result: task.Status{Progress: task.Progress{Stage: task.StageBuilding}, Indexes: &task.IndexesResult{Outcome: task.IndexKept}},
 			done:   func(e *env) bool { return e.cluster().Status.Autopilot.Indexes.Job == "" },
+		},
+		"rehearsal": {
+			kinds: kinds(task.KindRehearsal), prepare: dueRehearsal, result: task.Status{Rehearsal: &task.RehearsalResult{UpgradeSeconds: 9}},
+			done: func(e *env) bool { return e.cluster().Status.Rehearsal.Phase == mysqlv1.RehearsalCompleted },
 		},
 		"import check": {kinds: kinds(task.KindImportCheck), prepare: dueImport(mysqlv1.ImportChecking), result: refused, repeats: true, done: retried},
 		"import copy":  {kinds: kinds(task.KindImportCopy), prepare: dueImport(mysqlv1.ImportCopying), result: refused, repeats: true, done: retried},
@@ -309,6 +314,18 @@ func dueIndex(e *env) (reconcile.Reconciler, string) {
 			return instances.Observation{Snapshot: &wire.Snapshot{}}, true
 		},
 	}, "shop"
+}
+
+func dueRehearsal(e *env) (reconcile.Reconciler, string) {
+	shared := e.withCredentials(&mysqlv1.BackupSpec{})
+	e.editCluster(func(c *mysqlv1.MySQLCluster) {
+		c.Annotations = map[string]string{naming.AnnotationRehearse: `{"id": "one", "object": "` + string(c.UID) + `"}`}
+	})
+	e.editStatus(func(s *mysqlv1.MySQLClusterStatus) {
+		s.Replicas, s.ReadyReplicas, s.MySQL = 3, 3, &mysqlv1.MySQLStatus{Version: "8.4.2"}
+		s.Backup = &mysqlv1.ClusterBackupStatus{LastSuccessfulTime: new(metav1.NewTime(e.clock.Now()))}
+	})
+	return &upgradecheck.Reconciler{Tasks: shared.Tasks, Platform: shared.Platform, Clock: e.clock}, "shop"
 }
 
 func dueImport(step mysqlv1.ImportStep) func(*env) (reconcile.Reconciler, string) {

@@ -9,16 +9,19 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/go-logr/logr"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/backup/spec"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rehearsal"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
+	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
@@ -66,12 +69,29 @@ func (r *Reconciler) inspectChange(ctx context.Context, s *scope, from, to revis
 	}
 	found := preflight(ctx, s, cluster, from, to)
 	checks := found.Checks()
+	if found.AwaitsRehearsal() && found.Rehearsal.Start != nil {
+		if err := startRehearsal(ctx, r.Client, s, found.Rehearsal.Start); err != nil {
+			logr.FromContextOrDiscard(ctx).Info("Failed to start the rehearsal", naming.LogReason, err.Error()) // the next reconcile does
+		}
+	}
 	if found.Passed() && known && isIrreversible(s, was, target) {
 		backup := r.backupFirst(ctx, s, target)
 		backup.Warning = checks.Warning
 		return backup
 	}
 	return checks
+}
+
+// startRehearsal stores the rehearsal that package upgradecheck then runs. It does not begin while there is a blocker,
+// because its result would be outdated by the fix.
+func startRehearsal(ctx context.Context, c client.StatusClient, s *scope, start *mysqlv1.RehearsalStatus) error {
+	updated := s.cluster.DeepCopy()
+	updated.Status.Rehearsal = start
+	err := kube.StoreStatus(ctx, c, naming.OwnerRehearsal, s.cluster, updated)
+	if err == nil {
+		s.cluster = updated
+	}
+	return err
 }
 
 // isIrreversible reports whether a change of version needs a backup first. The patch releases of MySQL 8.0 can use the
@@ -97,6 +117,7 @@ func preflight(ctx context.Context, s *scope, cluster inspect.Cluster, from, to 
 		change.Series = ""
 		facts := upgrade.Facts{From: data, To: target, Config: change.To, Removed: mycnf.Removed, Components: to.Spec.MySQL.Components}
 		cluster.Upgrade(ctx, facts, found)
+		found.Rehearsal = rehearsal.Judge(s.cluster, s.now)
 	}
 	cluster.Settings(ctx, change, found)
 	found.AwaitAcceptance(s.cluster, validation.Series(&s.cluster.Spec))

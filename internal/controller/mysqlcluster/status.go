@@ -328,7 +328,7 @@ func sameStatus(a, b mysqlv1.MySQLClusterStatus) bool {
 	for _, st := range []*mysqlv1.MySQLClusterStatus{&a, &b} {
 		st.HA, st.Decisions, st.Rollout, st.ReadReplicas = nil, nil, nil, nil
 		st.Backup, st.Restore, st.Origin, st.Scaling = nil, nil, nil, nil
-		st.Autopilot, st.Import, st.Sites = nil, nil, nil
+		st.Autopilot, st.Import, st.Sites, st.Verification, st.Rehearsal = nil, nil, nil, nil, nil
 		// The order of the list depends on which field owner wrote last.
 		slices.SortFunc(st.Conditions, func(x, y metav1.Condition) int { return strings.Compare(x.Type, y.Type) })
 		for i := range st.Instances {

@@ -59,6 +59,8 @@ const (
 	AnnotationAccept = Group + "/accept"
 	// AnnotationVerify requests a comparison of the replicas with the primary (v1.VerifyRequest).
 	AnnotationVerify = Group + "/verify"
+	// AnnotationRehearse requests a rehearsal of an upgrade (v1.RehearseRequest).
+	AnnotationRehearse = Group + "/rehearse"
 	// AnnotationDrill requests a restore drill. It holds the time of the request.
 	AnnotationDrill = Group + "/drill"
 	// AnnotationPromote requests a new primary (v1.PromoteRequest).

@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/plugin/liveimport"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/sites"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/top"
+	"github.com/keelson-dev/mysql-operator/internal/plugin/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/verify"
 )
 
@@ -71,7 +72,7 @@ func summary(c *mysqlv1.MySQLCluster) string {
 		rows = append(rows, []string{"Way back:", w.Message})
 	}
 	rows = append(rows, waitingRows(c)...)
-	return cli.Columns(slices.Concat(rows, verify.StatusRows(c), backup.StatusRows(c)))
+	return cli.Columns(slices.Concat(rows, upgrade.StatusRows(c), verify.StatusRows(c), backup.StatusRows(c)))
 }
 
 // waitingRows returns a line for each change of the spec that waits for another operation.

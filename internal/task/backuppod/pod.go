@@ -53,6 +53,8 @@ type Pod struct {
 	Snapshots *task.Snapshots
 	// CredentialsVersion is the resourceVersion of the CredentialsSecret of a Deployment, if it has one.
 	CredentialsVersion string
+	// UpgradeImage is the MySQL image that task.KindRehearsal upgrades its copy with.
+	UpgradeImage string
 	// External is used if Task.External is set.
 	External External
 }
@@ -150,7 +152,10 @@ func (p Pod) template() (corev1.PodTemplateSpec, error) {
 	}
 	meta := p.podMeta(files)
 	SetSnapshots(&meta, p.Snapshots)
-	return corev1.PodTemplateSpec{ObjectMeta: meta, Spec: pod}, nil
+	if p.Task.Rehearsal != nil {
+		err = p.addRehearsalSteps(&pod, files.task)
+	}
+	return corev1.PodTemplateSpec{ObjectMeta: meta, Spec: pod}, err
 }
 
 func (p Pod) mysqlImage() string {

@@ -111,7 +111,14 @@ func taskState(pod *corev1.Pod) corev1.ContainerState {
 // would count as not started at that moment.
 func isRunning(pod *corev1.Pod) bool {
 	state := taskState(pod)
-	return state.Running != nil || state.Terminated != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyNever
+	return state.Running != nil || state.Terminated != nil && pod.Spec.RestartPolicy == corev1.RestartPolicyNever ||
+		slices.ContainsFunc(pod.Status.InitContainerStatuses, hasBegunRestore)
+}
+
+// hasBegunRestore reports whether a container is the first step of a rehearsal and has started. The steps take longer
+// than StartTimeout.
+func hasBegunRestore(c corev1.ContainerStatus) bool {
+	return c.Name == naming.ContainerRestore && (c.State.Running != nil || c.State.Terminated != nil)
 }
 
 // startupFailure returns what the status of a pod says about why it does not run.

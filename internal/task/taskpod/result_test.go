@@ -126,3 +126,20 @@ func TestStartupNoiseIsShownOnlyIfItLasts(t *testing.T) {
 		}
 	}
 }
+
+// Otherwise a restore that takes longer than StartTimeout would be stopped.
+func TestRehearsalRunsFromItsFirstStep(t *testing.T) {
+	pod := podIn(corev1.PodPending, corev1.ContainerState{})
+	pod.Status.InitContainerStatuses = []corev1.ContainerStatus{{Name: naming.ContainerInstall, State: exited(0, "", "")}, {Name: naming.ContainerRestore}}
+	if isRunning(pod) {
+		t.Error("it runs before the restore")
+	}
+	pod.Status.InitContainerStatuses[1].State.Running = &corev1.ContainerStateRunning{}
+	if !isRunning(pod) {
+		t.Error("it does not run during the restore")
+	}
+	pod.Status.Phase, pod.Status.InitContainerStatuses[1].State = corev1.PodFailed, exited(1, "", `{"error":"no bucket"}`)
+	if o, ended := jobResult(&batchv1.Job{}, pod); !ended || o.Status.Error != "no bucket" {
+		t.Errorf("a failed restore gives %+v", o)
+	}
+}

@@ -15,6 +15,7 @@ import (
 	siteagent "github.com/keelson-dev/mysql-operator/internal/follow/site/agent"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/rehearse"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
 
@@ -50,6 +51,7 @@ func table() map[task.Kind]Code {
 		task.KindTablesCleanup: job(engine.DropStaging),
 		task.KindIndexProof:    job(proveIndexes),
 		task.KindIndexCreate:   job(createIndex),
+		task.KindRehearsal:     job(rehearse.Run),
 		task.KindImportCheck:   {Run: readSource},
 		task.KindImportCopy:    {Run: readSource},
 		task.KindArchive:       {Run: engine.Reported(engine.Archive)}, // it never ends; the operator reports its lag

@@ -56,6 +56,8 @@ type Server struct {
 	Port                  int
 	// DB is for root. Each call gets a new session, and may have several statements.
 	DB *sql.DB
+
+	exited <-chan struct{}
 }
 
 // Start initializes and starts a server.
@@ -105,6 +107,7 @@ func (s *Server) run(t *testing.T, cmd *exec.Cmd) {
 	s.DB = sql.OpenDB(connector)
 	s.DB.SetMaxIdleConns(0)
 	exited := make(chan struct{})
+	s.exited = exited
 	go func() {
 		defer close(exited)
 		_ = cmd.Wait()
@@ -122,6 +125,13 @@ func (s *Server) run(t *testing.T, cmd *exec.Cmd) {
 		case <-time.After(50 * time.Millisecond):
 		}
 	}
+}
+
+// Stop shuts the server down cleanly, so that another one can open its data.
+func (s *Server) Stop(t *testing.T) {
+	t.Helper()
+	s.Exec(t, "SHUTDOWN")
+	<-s.exited
 }
 
 // Exec runs statements as root.

@@ -1449,6 +1449,9 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: readyReplicas
       type:
         scalar: numeric
+    - name: rehearsal
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RehearsalStatus
     - name: replicas
       type:
         scalar: numeric
@@ -2076,6 +2079,104 @@ var schemaYAML = typed.YAMLObject(`types:
     - name: time
       type:
         scalar: untyped
+- name: com.github.keelson-dev.mysql-operator.api.v1.RehearsalCoverage
+  map:
+    fields:
+    - name: comparedStatements
+      type:
+        scalar: numeric
+    - name: executions
+      type:
+        scalar: numeric
+    - name: rehearsedExecutions
+      type:
+        scalar: numeric
+    - name: rehearsedStatements
+      type:
+        scalar: numeric
+    - name: statements
+      type:
+        scalar: numeric
+    - name: unsampledExecutions
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.RehearsalFinding
+  map:
+    fields:
+    - name: database
+      type:
+        scalar: string
+    - name: detail
+      type:
+        scalar: string
+    - name: digest
+      type:
+        scalar: string
+    - name: kind
+      type:
+        scalar: string
+    - name: statement
+      type:
+        scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RehearsalPhase
+  scalar: string
+- name: com.github.keelson-dev.mysql-operator.api.v1.RehearsalReport
+  map:
+    fields:
+    - name: coverage
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RehearsalCoverage
+    - name: findingCount
+      type:
+        scalar: numeric
+    - name: findings
+      type:
+        list:
+          elementType:
+            namedType: com.github.keelson-dev.mysql-operator.api.v1.RehearsalFinding
+          elementRelationship: atomic
+    - name: fingerprint
+      type:
+        scalar: string
+    - name: upgradeSeconds
+      type:
+        scalar: numeric
+- name: com.github.keelson-dev.mysql-operator.api.v1.RehearsalStatus
+  map:
+    fields:
+    - name: automatic
+      type:
+        scalar: boolean
+    - name: basis
+      type:
+        scalar: string
+    - name: completionTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: fromVersion
+      type:
+        scalar: string
+    - name: generation
+      type:
+        scalar: numeric
+    - name: message
+      type:
+        scalar: string
+    - name: phase
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RehearsalPhase
+    - name: report
+      type:
+        namedType: com.github.keelson-dev.mysql-operator.api.v1.RehearsalReport
+    - name: request
+      type:
+        scalar: string
+    - name: startTime
+      type:
+        namedType: io.k8s.apimachinery.pkg.apis.meta.v1.Time
+    - name: toVersion
+      type:
+        scalar: string
 - name: com.github.keelson-dev.mysql-operator.api.v1.ReplicaDifference
   map:
     fields:

@@ -3,6 +3,7 @@
 package inspect
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rehearsal"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
 	"github.com/keelson-dev/mysql-operator/internal/instance/client"
@@ -24,42 +26,68 @@ import (
 // Findings is the result of the checks that precede an update.
 type Findings struct {
 	Blockers, Pending []string
-	// Found is what the user may accept.
-	Found []upgrade.Finding
+	// Found is what the user may accept, as is the result of the Rehearsal.
+	Found     []upgrade.Finding
+	Rehearsal rehearsal.Verdict
+	// rehearsing is set while the upgrade waits only for its rehearsal.
+	rehearsing string
 }
 
-// AwaitAcceptance adds a blocker unless the cluster's annotation accepts all that was found for a series.
+// AwaitAcceptance holds the upgrade unless the cluster's annotation accepts all that was found for a series.
 func (f *Findings) AwaitAcceptance(cluster metav1.Object, series string) {
-	if len(f.Found) == 0 {
-		return
+	// Accepting an upgrade without a rehearsal also covers a rehearsal that then finds nothing, but no other.
+	own := f.acceptance(cluster, series, cmp.Or(f.Rehearsal.Fingerprint, "unrehearsed"))
+	accepted := !own.Blocks(cluster.GetAnnotations())
+	if f.Rehearsal == (rehearsal.Verdict{}) {
+		own = f.acceptance(cluster, series)
+		accepted = accepted || len(f.Found) == 0 || !own.Blocks(cluster.GetAnnotations())
 	}
+	command := fmt.Sprintf("kubectl annotate --overwrite -n %s mysqlcluster %s %s=%s",
+		cluster.GetNamespace(), cluster.GetName(), naming.AnnotationAccept, own.ID)
+	switch {
+	case len(f.Pending) > 0 || accepted:
+	case len(f.Blockers) > 0:
+		if f.warning() != "" {
+			f.Blockers = append(f.Blockers, "status.rollout.warning has further findings")
+		}
+	case f.Rehearsal.Running != "":
+		f.rehearsing = f.Rehearsal.Running + "; to skip that and accept the findings so far, run: " + command
+	default:
+		f.Blockers = []string{fmt.Sprintf("applications may fail on MySQL %s; fix the findings in status.rollout.warning, which kubectl mysql status shows, "+
+			"or accept them with: %s", series, command)}
+	}
+}
+
+func (f *Findings) acceptance(cluster metav1.Object, series string, further ...string) finding.Finding {
 	facts := []string{string(cluster.GetUID()), series}
 	for _, one := range f.Found {
 		facts = append(facts, one.Facts...)
 	}
-	switch all := finding.New("upgrade", "", facts...); {
-	case len(f.Pending) > 0 || !all.Blocks(cluster.GetAnnotations()):
-	case len(f.Blockers) > 0:
-		f.Blockers = append(f.Blockers, "status.rollout.warning has further findings")
-	default:
-		f.Blockers = []string{fmt.Sprintf("applications may fail on MySQL %s; fix the findings in status.rollout.warning, which kubectl mysql status shows, "+
-			"or accept them with: kubectl annotate --overwrite -n %s mysqlcluster %s %s=%s",
-			series, cluster.GetNamespace(), cluster.GetName(), naming.AnnotationAccept, all.ID)}
-	}
+	return finding.New("upgrade", "", append(facts, further...)...)
 }
 
+// AwaitsRehearsal reports whether nothing but the rehearsal holds the upgrade.
+func (f *Findings) AwaitsRehearsal() bool { return f.rehearsing != "" }
+
 // Passed reports whether nothing holds the update.
-func (f *Findings) Passed() bool { return len(f.Blockers)+len(f.Pending) == 0 }
+func (f *Findings) Passed() bool { return len(f.Blockers)+len(f.Pending) == 0 && !f.AwaitsRehearsal() }
+
+func (f *Findings) warning() string {
+	var lines []string
+	for _, one := range f.Found {
+		lines = append(lines, one.Message)
+	}
+	// The cause of a failure can have several lines.
+	return strings.TrimSpace(strings.Join(append(lines, strings.Join(strings.Fields(f.Rehearsal.Finding), " ")), "\n"))
+}
 
 // Checks returns the findings for package rollout.
 func (f *Findings) Checks() rollout.Checks {
-	checks := rollout.Checks{PreflightFailed: strings.Join(f.Blockers, "; "), PreflightPending: strings.Join(slices.Compact(f.Pending), "; ")}
+	checks := rollout.Checks{
+		PreflightFailed: strings.Join(f.Blockers, "; "), PreflightPending: cmp.Or(strings.Join(slices.Compact(f.Pending), "; "), f.rehearsing),
+	}
 	if len(f.Pending) == 0 {
-		var lines []string
-		for _, one := range f.Found {
-			lines = append(lines, one.Message)
-		}
-		checks.Warning = new(strings.Join(lines, "\n"))
+		checks.Warning = new(f.warning())
 	}
 	return checks
 }

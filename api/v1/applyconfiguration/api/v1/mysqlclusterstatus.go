@@ -46,6 +46,8 @@ type MySQLClusterStatusApplyConfiguration struct {
 	Verification *VerificationStatusApplyConfiguration `json:"verification,omitempty"`
 	// mysql is the version of the cluster's data. It is unset until the primary has started.
 	MySQL *MySQLStatusApplyConfiguration `json:"mysql,omitempty"`
+	// rehearsal is the latest rehearsal of an upgrade. Do not edit it.
+	Rehearsal *RehearsalStatusApplyConfiguration `json:"rehearsal,omitempty"`
 	// backup summarizes the backups and the recoverable range.
 	Backup *ClusterBackupStatusApplyConfiguration `json:"backup,omitempty"`
 	// restore is the progress of the most recent restore.
@@ -202,6 +204,14 @@ func (b *MySQLClusterStatusApplyConfiguration) WithVerification(value *Verificat
 // If called multiple times, the MySQL field is set to the value of the last call.
 func (b *MySQLClusterStatusApplyConfiguration) WithMySQL(value *MySQLStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
 	b.MySQL = value
+	return b
+}
+
+// WithRehearsal sets the Rehearsal field in the declarative configuration to the given value
+// and returns the receiver, so that objects can be built by chaining "With" function invocations.
+// If called multiple times, the Rehearsal field is set to the value of the last call.
+func (b *MySQLClusterStatusApplyConfiguration) WithRehearsal(value *RehearsalStatusApplyConfiguration) *MySQLClusterStatusApplyConfiguration {
+	b.Rehearsal = value
 	return b
 }
 
