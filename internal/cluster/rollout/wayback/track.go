@@ -74,9 +74,12 @@ func (v View) instance(name string) (upgrade.Instance, bool) {
 // begin prefers an instance that is running. After a failover, the only candidate may be unreachable.
 func (v View) begin(w rollout.WayBack) rollout.WayBack {
 	var running, others []string
+	none := "no replica had MySQL " + w.Series + " when the primary was upgraded"
 	for _, i := range v.Versions.Instances {
-		switch {
-		case i.Name == v.Versions.Primary || v.whyLost(w.Series, i) != "":
+		switch lost := v.whyLost(w.Series, i); {
+		case lost != "" && i.Data.Series() == w.Series:
+			none = i.Name + " " + lost
+		case lost != "" || i.Name == v.Versions.Primary:
 		case i.Running:
 			running = append(running, i.Name)
 		default:
@@ -84,7 +87,7 @@ func (v View) begin(w rollout.WayBack) rollout.WayBack {
 		}
 	}
 	if why := validation.WhyNoWayBack(&v.Cluster.Spec); why != "" || len(running)+len(others) == 0 {
-		return ended(w, cmp.Or(why, "no replica had MySQL "+w.Series+" when the primary was upgraded"))
+		return ended(w, cmp.Or(why, none))
 	}
 	w.Instance = append(running, others...)[0]
 	return w

@@ -72,6 +72,7 @@ func TestWayBackBeginsWithTheSwitchover(t *testing.T) {
 		"db-0 is not in sync":      func(v *View) { v.Versions.Instances[0] = upgrade.Instance{Name: "db-0"} },
 		"db-2 keeps":               func(v *View) { v.Versions.Instances[0].Running, v.Versions.Instances[2].Data = false, v80 },
 		"no replica had MySQL 8.0": func(v *View) { v.Versions.Instances[0].Data = v84 },
+		"db-0 has lost its data":   func(v *View) { v.Versions.Instances[0].Replaced = true },
 		"needs three instances":    func(v *View) { v.Cluster.Spec.Replicas = new(int32(2)) },
 		"more than replication":    func(v *View) { v.Cluster.Spec.Replication.MinInSync = new(int32(3)) },
 	} {
