@@ -76,6 +76,7 @@ func trackWayBack(v View, p Progress) Progress {
 // awaitReturn moves the primary role to the instance that has kept the earlier series. No pod gets that series before.
 func awaitReturn(v View, p Progress) Progress {
 	to, primary := v.instance(p.WayBack.Instance), v.instance(v.Primary)
+	p.Phase = PhasePending
 	switch begun := p.AwaitsSwitchover() && p.Instance == v.Primary; {
 	case to.Name == v.Primary:
 		return p.waiting(WaitCluster, awaitingMessage(to))

@@ -151,7 +151,7 @@ func (w *world) choosePrimary(view planner.View) {
 		switch member := w.member(i.Name); {
 		case member == old:
 			leaves = i.FenceWanted || i.Leaving || i.Deleting
-		case w.runs(member) && w.inSync(member) && !i.FenceWanted && !i.Leaving && (i.Withheld == "" || !w.runs(old)):
+		case w.runs(member) && w.inSync(member) && !i.FenceWanted && (!i.Leaving || w.returnsTo(member)) && (i.Withheld == "" || !w.runs(old)):
 			candidates = append(candidates, member)
 		}
 	}

@@ -116,3 +116,8 @@ func (w *world) checkReturn(to *instance) {
 		w.failf("L9: a switchover to %s undoes the upgrade unasked", to.name)
 	}
 }
+
+// returnsTo reports whether a promotion request names an instance, which the planner grants also on a cordoned node.
+func (w *world) returnsTo(i *instance) bool {
+	return wayback.IsRequested(w.cluster) && i.name == w.progress().WayBack.Instance
+}

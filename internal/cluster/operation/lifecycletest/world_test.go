@@ -235,7 +235,8 @@ func (w *world) runs(i *instance) bool {
 // serving reports whether a commit is acknowledged.
 func (w *world) serving() bool {
 	ha := w.ha()
-	down := func(m mysqlv1.MemberStatus) bool { return !w.runs(w.member(m.Name)) }
+	// A stopped applier still acknowledges.
+	down := func(m mysqlv1.MemberStatus) bool { return w.state(w.member(m.Name)) != planner.StateRunning }
 	return ha.Opened && !w.closed && len(ha.InSync) >= max(1, int(ha.MinInSync)) && !slices.ContainsFunc(ha.InSync, down)
 }
 

@@ -4,11 +4,14 @@ package wayback
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // Describe returns the reason and the message of the condition WayBack. The reason is empty if it is absent.
@@ -41,6 +44,8 @@ func offer(c *mysqlv1.MySQLCluster, w rollout.WayBack) string {
 // WhyWithheld returns why a switchover may not choose a replica unless the primary is terminating, or "".
 func WhyWithheld(c *mysqlv1.MySQLCluster, p rollout.Progress, replica string) string {
 	switch w := p.WayBack; {
+	case w.Returned && isAheadOfSpec(c, replica):
+		return replica + " still has the MySQL series from before the return"
 	case !w.Exists():
 	case !IsRequested(c) && replica == w.Instance:
 		return replica + " keeps MySQL " + w.Series + " as the way back; to return to it, revert the version"
@@ -48,4 +53,12 @@ func WhyWithheld(c *mysqlv1.MySQLCluster, p rollout.Progress, replica string) st
 		return replica + " does not have MySQL " + w.Series + ", to which the cluster returns"
 	}
 	return ""
+}
+
+func isAheadOfSpec(c *mysqlv1.MySQLCluster, instance string) bool {
+	wanted, _ := validation.RequestedVersion(&c.Spec) // zero if it is unknown
+	return slices.ContainsFunc(c.Status.Instances, func(i mysqlv1.InstanceStatus) bool {
+		own, _ := version.ParseMySQL(i.Version)
+		return i.Name == instance && follows(own, wanted)
+	})
 }
