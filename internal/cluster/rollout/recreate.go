@@ -31,7 +31,7 @@ func nextRecreate(v View) Step {
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonNodeNotReady}
 		case mayReplaceMisplaced(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonWayBack}
-		case isOutdated(p, i) && cannotStart(v, i):
+		case isOutdated(v, i) && cannotStart(v, i):
 			return Step{Action: ActionRecreate, Instance: i.Name, Reason: ReasonCannotStart}
 		}
 	}
@@ -45,8 +45,9 @@ func mayRecreate(v View, i Instance) bool {
 }
 
 // isOutdated reports whether a new pod would be newer. A canary differs from the template too, but is ahead of it.
-func isOutdated(p Progress, i Instance) bool {
-	return i.Pod.Outdated && (p.isProven() || i.Pod.Revision != p.Revision)
+func isOutdated(v View, i Instance) bool {
+	p := v.Update.Progress
+	return i.Pod.Outdated && (p.isProven() || v.Update.Returning || i.Pod.Revision != i.InPlaceOf(p.Revision))
 }
 
 // isTerminating reports whether an instance's pod is terminating and is still expected to finish.

@@ -113,6 +113,15 @@ func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 			t.Errorf("seed %d, in which %s: %v", n, fault, w.err)
 		}
 	}
+	for n, fault := range map[uint64]string{
+		1180: "a drain moves the primary role to the later series after a return",
+		5381: "the instance of the way back is recreated while it tries a change",
+	} {
+		w := newUpgradedWorld(n, "")
+		if play(w, func(overlap) {}); w.err != nil {
+			t.Errorf("seed %d, in which %s: %v", n, fault, w.err)
+		}
+	}
 	for _, n := range []uint64{20761, 37798} {
 		w := newConnectedWorld(n, "")
 		if play(w, func(overlap) {}); w.err != nil {
