@@ -258,7 +258,7 @@ func (m *Manager) ping(ctx context.Context) bool {
 
 // markStarted records that mysqld responds. It has opened a new binlog file and upgraded its data by then.
 func markStarted(r marker.Record) (marker.Record, error) {
-	r.Starting, r.Upgrading, r.UpgradeStarts = false, false, 0
+	r.Starting, r.Converting, r.Upgrading, r.UpgradeStarts = false, false, false, 0
 	return r, nil
 }
 

@@ -179,7 +179,7 @@ func (m *Manager) start(rec marker.Record) error {
 }
 
 func (m *Manager) launch(rec marker.Record) error {
-	s, err := m.launcher.Start(mysqld.Identity{Incarnation: rec.Incarnation, UUIDs: rec.UUIDs})
+	s, err := m.launcher.Start(mysqld.Identity{Incarnation: rec.Incarnation, UUIDs: rec.UUIDs, Converting: rec.Converting})
 	if err != nil {
 		return err
 	}

@@ -19,9 +19,11 @@ const charsetTable = "keelson_charset_"
 const BeganBefore060 = `NOT EXISTS (SELECT 1 FROM information_schema.TABLES
 	WHERE TABLE_SCHEMA = 'mysql' AND TABLE_NAME = '` + charsetTable + DefaultCharset + `')`
 
-func recordCharset(charset string) string {
-	return `CREATE TABLE IF NOT EXISTS mysql.` + charsetTable + charset +
-		` (id INT PRIMARY KEY) ENGINE = InnoDB TABLESPACE = innodb_file_per_table`
+func recordCharset(charset string) string { return createRecord(charsetTable + charset) }
+
+// createRecord returns the statement for a table whose file can be found before mysqld starts.
+func createRecord(table string) string {
+	return `CREATE TABLE IF NOT EXISTS mysql.` + table + ` (id INT PRIMARY KEY) ENGINE = InnoDB TABLESPACE = innodb_file_per_table`
 }
 
 // CharsetFile returns the file, relative to the data directory, that exists if the data records that character set.

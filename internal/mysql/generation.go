@@ -14,7 +14,7 @@ const CreateGenerationTable = `CREATE TABLE IF NOT EXISTS ` + generationTable +
 
 // RecordGeneration returns the statements that mark new data as having the current defaults.
 func RecordGeneration() []string {
-	return []string{CreateGenerationTable, `INSERT INTO ` + generationTable + ` VALUES (1)`, recordCharset(DefaultCharset)}
+	return []string{CreateGenerationTable, `INSERT INTO ` + generationTable + ` VALUES (1)`, recordCharset(DefaultCharset), RecordNativeKeys()}
 }
 
 // SetByGeneration returns a statement that sets a global variable to current, or to legacy if the data has no record.

@@ -19,27 +19,21 @@ import (
 
 var wayBackTime = flag.Duration("heavy.wayback", 5*time.Minute, "how long the heavy workload runs between an upgrade and its return")
 
-// Replicas on 9.7 apply the binlog of 8.4, which lacks the rows that foreign keys cascade to. Then 8.4 applies the
-// binlog of 9.7, which has them.
-func TestHeavyUpgradeFrom84To97(t *testing.T) { upgradesAndReturns(t, "8.4.2", "9.7.4", "hosts") }
+func TestHeavyUpgradeFrom84To97(t *testing.T) { upgradesAndReturns(t, "8.4.2", "9.7.4") }
 
-func TestHeavyUpgradeFrom80To84(t *testing.T) { upgradesAndReturns(t, "8.0.32", "8.4.2", "") }
+func TestHeavyUpgradeFrom80To84(t *testing.T) { upgradesAndReturns(t, "8.0.32", "8.4.2") }
 
-func upgradesAndReturns(t *testing.T, earlier, later, finding string) {
+func upgradesAndReturns(t *testing.T, earlier, later string) {
 	needsVersions(t, earlier, later)
 	c := manifest(t, namespace(t), "heavy")
 	c.Spec.Version = earlier
 	l := createLoaded(t, c).throughRouter(t)
-	// The workload has no update that cascades through two levels, because MySQL 9.7.4 refuses it from a client.
+	// The workload has no update that cascades through two levels.
 	l.app.write(t, `CREATE TABLE sites (id INT PRIMARY KEY);
 		CREATE TABLE racks (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site) REFERENCES sites (id) ON UPDATE CASCADE);
 		CREATE TABLE hosts (site INT, n INT, PRIMARY KEY (site, n), FOREIGN KEY (site, n) REFERENCES racks (site, n) ON UPDATE CASCADE);
 		INSERT INTO sites VALUES (1); INSERT INTO racks VALUES (1, 1), (1, 2); INSERT INTO hosts SELECT * FROM racks`)
 	l.underLoad(t, func(load *framework.Load) {
-		mergePatch(t, c.DeepCopy(), `{"spec":{"version":"`+later+`","updateStrategy":{"primary":"Supervised"}}}`)
-		if finding != "" {
-			acceptFindings(t, c, finding)
-		}
 		upgradeReplicas(t, c, later)
 		l.app.write(t, "UPDATE sites SET id = 2")
 		clients, err := env.Requests(t.Context(), l.app.Container, "-host", l.app.loadHost)
@@ -56,13 +50,14 @@ func upgradesAndReturns(t *testing.T, earlier, later, finding string) {
 				t.Fatalf("the way back has ended: %s", w.Ended)
 			}
 		}
+		l.app.write(t, "UPDATE sites SET id = 3")
 		// After the return all instances are clones of one, so their rows are compared now.
 		install(t, c).shows(t, []string{"Every replica has the primary's"}, "verify", "--timeout", heavyTimeout.String())
 		back := failsNoRequest(t, clients, func() { returnTo(t, upgraded, earlier) })
 		t.Logf("the write gap of the return was %s, and that of the switchover %s", back, switchover)
 		failsNoRequest(t, clients, func() { runsVersion(t, upgraded, earlier, 1) })
 	})
-	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "2,2")
+	l.app.expect(t, "SELECT GROUP_CONCAT(site) FROM hosts", "3,3")
 }
 
 // failsNoRequest returns the write gap during a function.

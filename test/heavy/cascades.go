@@ -8,11 +8,8 @@ import (
 	"time"
 )
 
-// cascades deletes and renumbers projects, each of which has three tasks with one comment. MySQL 8.4 logs only the
-// change of the project, whereas 9.7 also logs the cascaded rows.
-//
-// Only deletes reach the comments: MySQL 9.7.4 fails with error 1452 if an update cascades through two levels, unless
-// innodb_native_foreign_keys is on.
+// cascades deletes and renumbers projects, each of which has three tasks with one comment. The binlog has only the
+// change of the project, so each replica repeats the cascade.
 func cascades() activity {
 	const slots, cascade = 20, " ON DELETE CASCADE ON UPDATE CASCADE"
 	return activity{

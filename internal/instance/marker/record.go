@@ -82,6 +82,8 @@ type Record struct {
 	Series string `json:"series,omitempty"`
 	// Version is the MySQL version that was last started on the datadir. Releases before 0.3.0 do not store it.
 	Version string `json:"version,omitempty"`
+	// Converting is true from a change of Series until mysqld responds.
+	Converting bool `json:"converting,omitempty"`
 	// Upgrading is true from a change of Version until mysqld responds. UpgradeStarts counts its starts meanwhile.
 	Upgrading     bool `json:"upgrading,omitempty"`
 	UpgradeStarts int  `json:"upgradeStarts,omitempty"`
@@ -214,7 +216,7 @@ func (r Record) WithNewData(o *wire.Order, incarnation string) Record {
 	r = r.withHeader(o)
 	// Keep only the header. An old in-sync set stored under the newest revision would be mistaken for the newest set.
 	r.Order = Order{Epoch: r.Order.Epoch, Revision: r.Order.Revision, Primary: r.Order.Primary, Following: r.Order.Following}
-	r.Series, r.Version, r.Upgrading, r.UpgradeStarts = "", "", false, 0
+	r.Series, r.Version, r.Converting, r.Upgrading, r.UpgradeStarts = "", "", false, false, 0
 	r.Incarnation, r.Initialized, r.Base, r.Logs, r.UUIDs, r.BootID, r.Clean, r.Synced = incarnation, false, nil, nil, 0, "", false, false
 	r.RelayLogSuspect, r.WasPrimary, r.MayHaveTail, r.Starting, r.ReportedRelayGTIDs, r.SkipReason, r.Rewind = false, false, false, false, "", "", nil
 	return r

@@ -21,6 +21,8 @@ import (
 type Identity struct {
 	Incarnation string
 	UUIDs       uint32
+	// Converting is true while the datadir may still be of the previous series.
+	Converting bool
 }
 
 // incarnationBytes yields 24 hexadecimal digits, which fill a server_uuid except for the counter.

@@ -136,7 +136,8 @@ func (l *Launcher) prepare(c layout.Credentials, id Identity) ([]string, error) 
 		statements = mysql.InitFile80(Accounts(c)) + statements
 	}
 	options, keepCharset := charsetOf(l.Paths.Datadir(), settings)
-	statements += keepCharset
+	keyOptions, keepKeys := foreignKeysOf(l.Paths.Datadir(), settings, l.Version, id)
+	options, statements = append(options, keyOptions...), statements+keepCharset+keepKeys
 	// Last, because the server skips everything after a component that the image lacks.
 	statements += mysql.InstallComponents(mycnf.Components(l.Version, settings.Components))
 	if err := os.WriteFile(l.Paths.InitFile(), []byte(mysql.InitFile(Accounts(c))+statements), fileMode); err != nil {

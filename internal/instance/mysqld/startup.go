@@ -11,6 +11,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
 // splitSettings returns the settings for my.cnf, and the part of the init file that applies those that depend on the
@@ -52,4 +53,14 @@ func charsetOf(datadir string, s mycnf.Settings) (options []string, initFile str
 		initFile = mysql.KeepOlderCharset()
 	}
 	return options, initFile
+}
+
+// foreignKeysOf returns the option that keeps InnoDB's foreign keys, and the statement that records them, unless the
+// data has been used on MySQL 9.7 without them.
+func foreignKeysOf(datadir string, s mycnf.Settings, server version.MySQL, id Identity) (options []string, initFile string) {
+	const firstMajor = 9
+	if server.Major < firstMajor || id.Converting || layout.Exists(filepath.Join(datadir, mysql.NativeKeysFile)) {
+		return mycnf.NativeKeysFlags(s), mysql.RecordNativeKeys() + ";\n"
+	}
+	return nil, ""
 }

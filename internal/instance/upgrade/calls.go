@@ -141,8 +141,7 @@ func findCalls(ctx context.Context, conn *sql.Conn, request *wire.CallsRequest, 
 		return nil, err
 	}
 	remember(prepared, &s.uses)
-	cascades, err := findCascades(ctx, conn)
-	return &wire.CallsReply{Calls: s.calls(), Cascades: cascades, Complete: true}, err
+	return &wire.CallsReply{Calls: s.calls(), Complete: true}, nil
 }
 
 func (s *search) findFunctions(ctx context.Context, conn *sql.Conn) error {

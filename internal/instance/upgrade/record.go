@@ -45,6 +45,6 @@ func apply(r marker.Record, o *wire.VersionOrder, instance string, server versio
 	case !server.Upgrades(data):
 		return r, fmt.Errorf("MySQL %s cannot upgrade the data of %s", server, r.Series)
 	}
-	r.Series, r.Version, r.Upgrading, r.UpgradeStarts = server.Series(), server.String(), true, 0
+	r.Series, r.Version, r.Converting, r.Upgrading, r.UpgradeStarts = server.Series(), server.String(), true, true, 0
 	return r, nil
 }

@@ -68,23 +68,9 @@ func TestChecksOnARealServer(t *testing.T) {
 		`USE mysql`, `DO SHA2('a', 0)`, `SET GLOBAL sql_select_limit = 1, GLOBAL max_join_size = 10`)
 	t.Run("calls are found in every kind of object", func(t *testing.T) { callsAreFound(t, server) })
 	t.Run("words, prepared statements and defaults are found", func(t *testing.T) { otherUsesAreFound(t, server) })
-	t.Run("cascades through two levels are found", func(t *testing.T) { cascadesAreFound(t, server) })
 	t.Run("only broken tables fail", func(t *testing.T) { onlyBrokenTablesFail(t, server) })
 	t.Run("accounts are described", func(t *testing.T) { accountsAreDescribed(t, server) })
 	t.Run("init_connect is prepared", func(t *testing.T) { initConnectIsPrepared(t, server) })
-}
-
-func cascadesAreFound(t *testing.T, server *mysqld.Server) {
-	t.Helper()
-	execAll(t, server, `CREATE DATABASE fk`, `USE fk`, `CREATE TABLE sites (id INT PRIMARY KEY)`,
-		`CREATE TABLE racks (a INT, b INT UNIQUE, PRIMARY KEY (a, b), FOREIGN KEY (a) REFERENCES sites (id) ON UPDATE CASCADE)`,
-		`CREATE TABLE hosts (a INT, b INT, FOREIGN KEY (a, b) REFERENCES racks (a, b) ON UPDATE CASCADE)`,
-		`CREATE TABLE restricted (a INT, b INT, FOREIGN KEY (a, b) REFERENCES racks (a, b))`,
-		`CREATE TABLE single (b INT, FOREIGN KEY (b) REFERENCES racks (b) ON UPDATE CASCADE)`)
-	found, err := findCascades(t.Context(), rootSession(t, server))
-	if err != nil || len(found) != 1 || found[0].GetName() != "hosts" {
-		t.Errorf("findCascades() = %v, %v; want hosts", found, err)
-	}
 }
 
 func callsAreFound(t *testing.T, server *mysqld.Server) {

@@ -475,7 +475,7 @@ type CallsReply struct {
 	Pending bool                   `protobuf:"varint,1,opt,name=pending,proto3" json:"pending,omitempty"` // there is no result yet
 	// calls has at most a fixed number of each kind.
 	Calls []*Call `protobuf:"bytes,2,rep,name=calls,proto3" json:"calls,omitempty"`
-	// cascades are tables that an update reaches through two levels of foreign keys, the second of which is composite.
+	// cascades is sent only by release 0.5.0, and is not read.
 	Cascades []*TableName `protobuf:"bytes,3,rep,name=cascades,proto3" json:"cascades,omitempty"`
 	// complete is false for release 0.5.0, which searches only for functions, and not in prepared statements.
 	Complete      bool `protobuf:"varint,4,opt,name=complete,proto3" json:"complete,omitempty"`

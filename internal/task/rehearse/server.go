@@ -36,6 +36,7 @@ type server struct {
 func (j job) start(ctx context.Context, settings task.ServerSettings, now int64) (*server, error) {
 	// A write that is rolled back must not change the statistics, and with them the plans of the second run.
 	flags := slices.Concat(tempserver.LoadFlags(), mycnf.BehaviorFlags(j.Task.Rehearsal.Fixed, settings.Variables),
+		mycnf.NativeKeysFlags(mycnf.Settings{Config: settings.Variables}),
 		[]string{"--innodb-stats-auto-recalc=OFF", "--sysdate-is-now"})
 	release, err := j.Programs.Version(ctx)
 	if err != nil {

@@ -24,6 +24,8 @@ func Intended() []string {
 		"--disabled-storage-engines=MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV,EXAMPLE",
 		// Without NO_ENGINE_SUBSTITUTION, a table of such an engine is created as InnoDB, with a warning.
 		"--sql-mode=ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO",
+		// MySQL 9.7.4 would leave orphans.
+		"--loose-innodb-native-foreign-keys=ON",
 		// A failover compares GTID sets.
 		"--gtid-mode=ON", "--enforce-gtid-consistency=ON",
 		// An application may create triggers and functions without SUPER.

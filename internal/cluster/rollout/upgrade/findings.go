@@ -19,7 +19,7 @@ type Finding struct {
 
 // Findings returns them in a fixed order.
 func Findings(f Facts) []Finding {
-	found := []Finding{f.callFinding(), f.wordFinding(), f.cascadeFinding()}
+	found := []Finding{f.callFinding(), f.wordFinding()}
 	for _, d := range changedDefaults(f.To.Series()) {
 		found = append(found, f.defaultFinding(d))
 	}

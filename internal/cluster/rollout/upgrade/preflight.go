@@ -33,8 +33,6 @@ type Facts struct {
 	// Calls are what the instances have found, and Components is spec.mysql.components.
 	Calls      []Call
 	Components []string
-	// Cascades are the tables that an update reaches through two levels of foreign keys, the second of them composite.
-	Cascades []Table
 	// Unsearched are the instances that have searched only for functions.
 	Unsearched []string
 }

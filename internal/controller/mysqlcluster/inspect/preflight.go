@@ -170,9 +170,6 @@ func (c Cluster) search(ctx context.Context, facts *upgrade.Facts) (err error) {
 				Kind: call.GetKind(), Schema: call.GetSchema(), Name: call.GetName(), Word: call.GetWord(), Variable: call.GetVariable(),
 			})
 		}
-		for _, t := range reply.GetCascades() {
-			facts.Cascades = append(facts.Cascades, upgrade.Table{Schema: t.GetSchema(), Name: t.GetName()})
-		}
 	}
 	return err
 }
