@@ -65,9 +65,12 @@ func (r *Reconciler) storeProgress(ctx context.Context, s *scope, p rollout.Prog
 	return kube.Wait(kube.SoonInterval, mysqlv1.ReasonRollingOut)
 }
 
-// revisionsOfPods returns the names of the revisions that a pod refers to.
+// revisionsOfPods returns the names of the revisions that a pod refers to, or that a new one would get.
 func revisionsOfPods(s *scope) map[string]bool {
 	used := map[string]bool{}
+	if s.set != nil {
+		used[s.set.Spec.Template.Annotations[naming.AnnotationRevision]] = true
+	}
 	for _, pod := range slices.AppendSeq(slices.Collect(maps.Values(s.pods)), maps.Values(s.readPods)) {
 		used[pod.Annotations[naming.AnnotationRevision]], used[pod.Annotations[naming.AnnotationApplying]] = true, true
 	}

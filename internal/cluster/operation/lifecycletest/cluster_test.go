@@ -329,7 +329,7 @@ func (w *world) reconcilePods() {
 
 func (w *world) storeProgress(p rollout.Progress) {
 	w.checkWayBack(p.WayBack)
-	status, used := convert.RolloutStatus(p), map[string]bool{}
+	status, used := convert.RolloutStatus(p), map[string]bool{w.set.revision: true}
 	status.Revisions = revision.Known(w.cluster)
 	for _, i := range w.all() {
 		if i != nil && i.pod != nil {

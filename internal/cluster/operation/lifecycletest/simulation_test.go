@@ -101,6 +101,7 @@ func simulate(t *testing.T, create func(uint64, bug) *world) map[overlap]int {
 // These seeds are too rare for the default range. They must be found again if the scenarios change.
 func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 	for n, fault := range map[uint64]string{
+		8526:  "a pod gets a revision whose content has just been dropped",
 		11308: "a failover to an old replica needs the upgraded instance to open",
 		13618: "a restart of the primary completes an upgrade that was reverted",
 		24480: "an upgrade and a scale-in wait for each other over an empty instance",
