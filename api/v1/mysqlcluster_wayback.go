@@ -75,6 +75,14 @@ func (s *MySQLClusterStatus) WayBack() WayBackStatus {
 	return *s.Rollout.WayBack
 }
 
+// InstanceBehind returns the replica of a way back until it has been upgraded, also after the end, or "".
+func (s *MySQLClusterStatus) InstanceBehind() string {
+	if s.Rollout == nil || s.Rollout.WayBack == nil {
+		return ""
+	}
+	return s.Rollout.WayBack.Instance
+}
+
 // WayBackPeriod returns wayBack with its default.
 func (s *UpdateStrategySpec) WayBackPeriod() time.Duration {
 	if s.WayBack == nil {

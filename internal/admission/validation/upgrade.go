@@ -27,7 +27,7 @@ func warnOfSeriesUpgrade(old, updated *mysqlv1.MySQLCluster) []string {
 	data, started := DataVersion(old)
 	to, known := RequestedVersion(&updated.Spec)
 	if !started || !known || !to.Upgrades(data) || Series(&old.Spec) == to.Series() {
-		return warnOfLostWayBack(old, updated)
+		return warnOfWayBack(old, updated)
 	}
 	warning := "spec.version: the upgrade from MySQL " + data.Series() + " to " + to.Series()
 	if why := WhyNoWayBack(&updated.Spec); why != "" {

@@ -25,9 +25,17 @@ func WhyNoWayBack(s *mysqlv1.MySQLClusterSpec) string {
 	return ""
 }
 
-// warnOfLostWayBack warns if a change ends an existing way back as a side effect.
-func warnOfLostWayBack(old, updated *mysqlv1.MySQLCluster) []string {
+// IsStandby reports whether the spec names another site as the primary one.
+func IsStandby(c *mysqlv1.MySQLCluster) bool {
+	return c.Spec.Sites != nil && c.Spec.Sites.Primary.Site != c.Spec.Sites.Self
+}
+
+// warnOfWayBack warns if a change ends an existing way back as a side effect, or takes it on a standby.
+func warnOfWayBack(old, updated *mysqlv1.MySQLCluster) []string {
 	w, why := old.Status.WayBack(), WhyNoWayBack(&updated.Spec)
+	if w.Series != "" && IsStandby(updated) && Series(&updated.Spec) == w.Series && Series(&old.Spec) != w.Series {
+		return []string{"spec.version: after its return, this standby follows the primary site only once that has MySQL " + w.Series + " too"}
+	}
 	if w.Series == "" || why == "" || WhyNoWayBack(&old.Spec) != "" || updated.Spec.UpdateStrategy.WayBackPeriod() == 0 {
 		return nil
 	}

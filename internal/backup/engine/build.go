@@ -60,7 +60,7 @@ func (w *restoration) finish(ctx context.Context, stage plan.Stage, r *replayer)
 	}
 	if err == nil {
 		err = errors.Join(w.warnAboutNumbers(ctx, server.DB), w.warnAboutPrepared(ctx, server.DB), w.warnAboutReplay(ctx, server.DB),
-			w.noteOtherEngines(ctx, server.DB), w.noteImport(ctx, server.DB))
+			w.noteOtherEngines(ctx, server.DB), w.noteImport(ctx, server.DB), w.keepNativeKeys(ctx, server.DB, stage.Variables))
 	}
 	if err != nil {
 		server.Kill()

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
+	"github.com/keelson-dev/mysql-operator/internal/mysql"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/timezone"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -49,6 +50,16 @@ func (w *restoration) compareVariables(source map[string]string) {
 		w.warn("the cluster's settings differ from the source's, so queries can give other answers; to get the same, " +
 			"set " + strings.Join(differences, ", ") + " in spec.mysql.config before the data is used")
 	}
+}
+
+// keepNativeKeys records that InnoDB has enforced the source's foreign keys. The backup lacks that record if the source
+// got it later, or had the setting in its spec.
+func (w *restoration) keepNativeKeys(ctx context.Context, db *sql.DB, source map[string]string) error {
+	native := source[mycnf.NativeKeys]
+	if w.Task.Kind != task.KindRestore || native == "0" || native == "" && !strings.HasPrefix(w.plan.Backups[0].MySQLVersion, "8.") {
+		return nil
+	}
+	return inSession(ctx, db, mysql.RecordNativeKeys())
 }
 
 // checkSettings refuses a backup whose data the instances of the target cluster could not open.

@@ -81,7 +81,7 @@ func Continue(c *mysqlv1.MySQLCluster, now time.Time) (p Plan, whyStop string) {
 }
 
 func awaitsPreflight(r *mysqlv1.RolloutStatus) bool {
-	return r != nil && (r.Phase == mysqlv1.RolloutPending || r.Phase == mysqlv1.RolloutPreflightFailed)
+	return r != nil && (r.Phase == mysqlv1.RolloutPending || r.Phase == mysqlv1.RolloutPreflightFailed) && r.WaitingFor != mysqlv1.WaitingForRestart
 }
 
 // WhyWait returns why the Job cannot be created yet, or "".

@@ -92,7 +92,7 @@ func ServicePort(name string, port int32) *corev1ac.ServicePortApplyConfiguratio
 // recreated pod gets reads also while the operator is down.
 func anyInstance(cluster *mysqlv1.MySQLCluster) map[string]string {
 	selector := Selector(cluster)
-	if len(cluster.Status.Differences()) > 0 || cluster.Status.SiteDiffers() || cluster.Status.WayBack().Series != "" {
+	if len(cluster.Status.Differences()) > 0 || cluster.Status.SiteDiffers() || cluster.Status.InstanceBehind() != "" {
 		selector[naming.LabelRows] = naming.RowsTrusted
 	}
 	return selector

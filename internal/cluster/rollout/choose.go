@@ -178,13 +178,13 @@ func policyBlocker(v View, p Progress, i Instance) (what Wait, message string) {
 	if v.instance(v.Primary).AwaitsClone {
 		strategy = Strategy{}
 	}
-	urgent := p.Requested || p.Phase == PhaseRollingBack
+	urgent := p.isUrgent() || i.Ahead
 	donors := v.matching(func(o Instance) bool { return o.Donating })
 	supervised := i.Name == v.Primary && strategy.Supervised
 	switch {
 	case supervised && len(v.Instances) > 1:
 		return WaitPromotion, "updateStrategy.primary is Supervised; to update " + i.Name +
-			", promote a replica with kubectl mysql promote, which makes an upgrade to another MySQL series irreversible"
+			", promote a replica with kubectl mysql promote, which gives the primary the new MySQL version"
 	case supervised && !urgent:
 		return WaitPromotion, "updateStrategy.primary is Supervised; to update " + i.Name +
 			", restart the cluster with kubectl mysql restart"

@@ -112,6 +112,15 @@ func (p Progress) mustRecreate(pod Pod) bool {
 // isProven reports whether any pod may be created with the goal.
 func (p Progress) isProven() bool { return p.Goal() == p.LastGood || p.Phase == PhaseUpdating }
 
+// isUrgent reports whether the update ignores the maintenance window.
+func (p Progress) isUrgent() bool { return p.Requested || p.Phase == PhaseRollingBack }
+
+// AwaitsPreflight reports whether the first instance has yet to be released. In the mode Manual that happens once:
+// a check that failed while the user restarts the primary would give its new pod the old version.
+func (p Progress) AwaitsPreflight() bool {
+	return (p.Phase == PhasePending || p.Phase == PhasePreflightFailed) && p.Failed == "" && p.WaitingFor != WaitRestart
+}
+
 // isOnTrial reports whether the canary is being updated or is soaking.
 func (p Progress) isOnTrial() bool { return p.Phase == PhaseCanary || p.Phase == PhaseSoaking }
 

@@ -77,6 +77,8 @@ type Instance struct {
 	Substitutes map[string]string
 	// Misplaced is true if that instance cannot work with the series of its pod.
 	Misplaced bool
+	// Ahead is true after a return while it still has the later series.
+	Ahead bool
 	// Problem describes any other problem of the instance.
 	Problem string
 }

@@ -57,13 +57,8 @@ func mayReplaceMisplaced(v View, i Instance) bool {
 	return i.Misplaced && v.templateOwner().Name == i.Name && v.Update.Template == TemplateRevision(v)
 }
 
-// trackWayBack stores the state of the way back with the point of no return. After a requested return, the other
-// instances follow as in a rollback, without waiting for the maintenance window.
+// trackWayBack stores the state of the way back with the point of no return.
 func trackWayBack(v View, p Progress) Progress {
-	if v.Update.WayBack.Returned && !p.WayBack.Returned && p.Revision == p.LastGood && !v.isManual(p) {
-		p.Phase = PhaseRollingBack
-		p = p.released()
-	}
 	// The comparison of rows needs the same manager on both sides.
 	if pod := v.instance(v.Update.WayBack.Instance).Pod; v.Update.WayBack.Exists() && !p.WayBack.Exists() && pod.Exists &&
 		pod.ManagerImage != v.instance(v.Primary).Pod.ManagerImage {

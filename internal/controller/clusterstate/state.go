@@ -135,8 +135,8 @@ func (s *State) WhyDistrusted(name string) string {
 		return "this site's data differs from the primary site's, so it serves no reads; see the condition SitesReady"
 	case s.Differs(name):
 		return "its data differs from the primary's, so it serves no reads; see the condition ReplicasVerified"
-	case name == s.Cluster.Status.WayBack().Instance && name != s.HA().Primary && s.othersServeReads(name):
-		return "it keeps the earlier MySQL series, so it serves reads only if no other replica does; see the condition WayBack"
+	case name == s.Cluster.Status.InstanceBehind() && name != s.HA().Primary && s.othersServeReads(name):
+		return "it has the earlier MySQL series, so it serves reads only if no other replica does; see the condition WayBack"
 	}
 	return ""
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/readreplica"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/convert"
 	"github.com/keelson-dev/mysql-operator/internal/support/schedule"
 )
@@ -74,8 +75,11 @@ func (s *State) MembersAreHealthy() bool {
 	})
 }
 
-// MayRestartReadReplicas applies the maintenance window, which does not hold back a rollback or a requested update.
+// MayRestartReadReplicas applies the maintenance window, which does not hold back a rollback, a return or a
+// requested update.
 func (s *State) MayRestartReadReplicas() bool {
 	p := s.Progress()
-	return p.Requested || p.Failed != "" || windowOpens(s.Cluster.Spec.UpdateStrategy.Window, s.Now).IsZero()
+	returns := func(r mysqlv1.ReadReplicaStatus) bool { return wayback.IsAhead(s.Cluster, p, r.Revision) }
+	return p.Requested || p.Failed != "" || slices.ContainsFunc(s.Cluster.Status.ReadReplicas, returns) ||
+		windowOpens(s.Cluster.Spec.UpdateStrategy.Window, s.Now).IsZero()
 }

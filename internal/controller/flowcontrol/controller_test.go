@@ -238,7 +238,7 @@ func TestReturnBoundsTheCatchUpOfItsTargetOnly(t *testing.T) {
 	f := newFixture(t)
 	f.patch(`{"spec": {"failover": null}}`)
 	f.must(f.api.Status().Patch(t.Context(), f.cluster, client.RawPatch(types.MergePatchType, []byte(`{"status": {
-		"instances": [{"name": "db-1"}, {"name": "db-2"}],
+		"mysql": {"version": "9.7.4"}, "instances": [{"name": "db-1"}, {"name": "db-2"}],
 		"rollout": {"waitingFor": "CatchUp", "wayBack": {"series": "8.4", "instance": "db-1"}}}}`))))
 	for _, step := range [][2]string{{"9.7.4", "db-1"}, {"8.4.2", "db-2"}} {
 		f.patch(`{"spec": {"version": "` + step[0] + `"}}`)

@@ -24,7 +24,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/resources/router"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
@@ -163,13 +165,14 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"certificate":       (&Reconciler{}).certificateInput(s).Request("c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},
-		"update strategy":   []any{clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)), clusterstate.FollowsOperator(cluster)},
-		"router":            []any{built(router.Deployment(in)), router.Autoscaler(cluster)},
-		"lag limit":         clusterstate.MaxLagOf(cluster),
-		"volume size":       s.state().WantedSize("c-0", claim),
-		"archiver":          built(backuppod.Deployment(archiver)),
-		"backup Job":        built(backuppod.Job(drill)),
-		"backup PVC":        backuppod.DefaultPVC(cluster),
+		"update strategy": []any{clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)), clusterstate.FollowsOperator(cluster),
+			wayback.Until(cluster, rollout.WayBack{})},
+		"router":      []any{built(router.Deployment(in)), router.Autoscaler(cluster)},
+		"lag limit":   clusterstate.MaxLagOf(cluster),
+		"volume size": s.state().WantedSize("c-0", claim),
+		"archiver":    built(backuppod.Deployment(archiver)),
+		"backup Job":  built(backuppod.Job(drill)),
+		"backup PVC":  backuppod.DefaultPVC(cluster),
 	} {
 		text, err := json.Marshal(output)
 		noError(t, err)

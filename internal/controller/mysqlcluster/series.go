@@ -51,13 +51,7 @@ func (r *Reconciler) reconcileVersions(ctx context.Context, s *scope) kube.Outco
 	return kube.Done()
 }
 
-// versionView protects no instance while the spec is invalid, because it could not get another pod.
-func (s *scope) versionView() upgrade.View {
-	if s.invalid != nil {
-		return observedVersions(s)
-	}
-	return wayback.Protect(wayBackView(s))
-}
+func (s *scope) versionView() upgrade.View { return wayback.Protect(wayBackView(s)) }
 
 func observedVersions(s *scope) upgrade.View {
 	ha := s.ha()

@@ -20,6 +20,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/mysqlcluster/inspect"
 	"github.com/keelson-dev/mysql-operator/internal/kube"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
@@ -64,7 +65,7 @@ func (r *Reconciler) inspectChange(ctx context.Context, s *scope, from, to revis
 	target, known := validation.RequestedVersion(&to.Apply(s.cluster).Spec)
 	data, cluster := s.versionView().Floor(), r.inspected(s, to.Name)
 	known = known && data != (version.MySQL{}) // otherwise the instances protect their data
-	if !awaitsPreflight(s.progress()) {
+	if !s.progress().AwaitsPreflight() {
 		return checkReplicas(ctx, s, cluster, to)
 	}
 	found := preflight(ctx, s, cluster, from, to)
@@ -160,23 +161,10 @@ func supersedingRevision(s *scope) string {
 	if own == good {
 		return ""
 	}
-	versionOf := func(name string) (v version.MySQL) {
-		if stored, found := revision.Stored(s.cluster, name); found {
-			v, _ = validation.RequestedVersion(&stored.Apply(s.cluster).Spec) // zero if it is unknown
-		}
-		return v
-	}
-	if !s.versionView().Supersedes(versionOf(own), versionOf(good)) {
+	if !s.versionView().Supersedes(wayback.VersionOf(s.cluster, own), wayback.VersionOf(s.cluster, good)) {
 		return ""
 	}
 	return own
-}
-
-// awaitsPreflight reports whether the first instance has yet to be released. In the mode Manual that happens once:
-// a check that failed while the user restarts the primary would give its new pod the old version.
-func awaitsPreflight(p rollout.Progress) bool {
-	waits := p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed
-	return waits && p.Failed == "" && p.WaitingFor != rollout.WaitRestart
 }
 
 func (s *scope) podRevision(name string) string {

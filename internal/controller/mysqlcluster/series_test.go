@@ -114,6 +114,7 @@ func clusterOf84(t *testing.T, n int32) *env {
 	e.holds = map[string]string{"docker.io/library/mysql:8.4.2": "8.4.2", "docker.io/library/mysql:9.7.4": "9.7.4"}
 	c := e.cluster(n)
 	c.Spec.Version, c.Spec.UpdateStrategy.Soak = "8.4.2", &metav1.Duration{Duration: 2 * time.Second}
+	c.Spec.UpdateStrategy.WayBack = &metav1.Duration{}
 	e.create(c)
 	e.mustSettle()
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
@@ -131,7 +132,7 @@ func (e *env) mustRun(version string, epoch int64) {
 	e.mustBe(mysqlv1.ConditionReady, metav1.ConditionTrue, mysqlv1.ReasonAllInstancesReady)
 	got := e.get().Status
 	for _, m := range got.HA.InSync {
-		if data := e.sim.data[m.Incarnation]; data != version || got.MySQL.Version != version || got.HA.Epoch != epoch {
+		if data := e.sim.data[m.Incarnation]; data != version && m.Name != got.WayBack().Instance || got.MySQL.Version != version || got.HA.Epoch != epoch {
 			e.t.Errorf("%s has data of %s in epoch %d with %+v, want %s in epoch %d", m.Name, data, got.HA.Epoch, got.MySQL, version, epoch)
 		}
 	}

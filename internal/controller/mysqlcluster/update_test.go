@@ -18,6 +18,7 @@ import (
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/revision"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
@@ -210,7 +211,7 @@ func TestRevisionOfAReadReplicaIsKept(t *testing.T) {
 	pod := &corev1.Pod{Annotations: map[string]string{naming.AnnotationRevision: "old"}}
 	s := &scope{cluster: &mysqlv1.MySQLCluster{}, readPods: map[string]*corev1.Pod{"c--read-0": pod}}
 	s.cluster.Status.Rollout = &mysqlv1.RolloutStatus{Revisions: []mysqlv1.RevisionStatus{{Name: "old"}, {Name: "unused"}}}
-	if got := referencedRevisions(s, rollout.Progress{}); len(got) != 2 || got[0].Name != "old" {
-		t.Errorf("revisions = %+v, want the pod's and the spec's", got)
+	if got := wayback.Revisions(s.cluster, rollout.Progress{}, revisionsOfPods(s)); len(got) != 1 || got[0].Name != "old" {
+		t.Errorf("revisions = %+v, want the pod's", got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 )
@@ -49,6 +50,16 @@ func TestExistingClusterOn97KeepsItsForeignKeys(t *testing.T) {
 		w.openAll()
 		w.admin("db-0").expect(hasNativeKeys, "0")
 	}
+
+	// A copy has the value of its source, also without the setting that gave it.
+	w.configure(map[string]string{mycnf.NativeKeys: "ON"}, "")
+	w.crash("db-0")()
+	w.openAll()
+	k := w.tasks()
+	k.backup("physical", plan.Physical)
+	w.configure(nil, "")
+	k.restoreInPlace(task.Restore{SnapshotID: "physical"})
+	w.admin("db-0").expect(hasNativeKeys, "1")
 }
 
 func TestUpgradeTo97KeepsNativeForeignKeys(t *testing.T) {

@@ -46,6 +46,9 @@ func isSystemAccount(k Key) bool {
 // privileges, which an upgrade and GRANT ALL add, and its own default plugin for an account without a password.
 func outlineGrant(table string, row map[string]string) bool {
 	if table == "user" {
+		if row["Create_user_priv"] == "Y" { // every upgrade then grants these two, which it implies
+			row["Create_role_priv"], row["Drop_role_priv"] = "Y", "Y"
+		}
 		maps.DeleteFunc(row, func(column, _ string) bool {
 			return !strings.HasSuffix(column, "_priv") && !slices.Contains([]string{
 				"authentication_string", "User_attributes", "account_locked", "password_expired", "password_lifetime",

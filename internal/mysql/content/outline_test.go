@@ -24,3 +24,12 @@ func TestOutlineOmitsOnlyExpressionsAndLiterals(t *testing.T) {
 		}
 	}
 }
+
+func TestOutlineIgnoresRolePrivilegesThatAnUpgradeGrants(t *testing.T) {
+	for creates, want := range map[string]string{"Y": "Y", "N": "N"} {
+		row := map[string]string{"Create_user_priv": creates, "Create_role_priv": "N", "Drop_role_priv": "N"}
+		if outlineGrant("user", row); row["Create_role_priv"] != want || row["Drop_role_priv"] != want {
+			t.Errorf("the outline is %v, want %s for both role privileges", row, want)
+		}
+	}
+}

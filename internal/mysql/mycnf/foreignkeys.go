@@ -6,12 +6,9 @@ package mycnf
 // it, MySQL 9.7.4 leaves orphans when a delete cascades through three levels, and refuses some cascading updates.
 const NativeKeys = "innodb_native_foreign_keys"
 
-// NativeKeysFlags returns the option that turns it on, unless the settings decide otherwise. Triggers on cascades need
-// the other implementation.
+// NativeKeysFlags returns the option that turns it on, unless the settings have the variable.
 func NativeKeysFlags(s Settings) []string {
-	const triggers = "enable_cascade_triggers"
-	_, chosen := Value(s.Config, NativeKeys)
-	if _, set := Value(s.Config, triggers); chosen || set && s.LeavesOn(triggers) {
+	if _, chosen := Value(s.Config, NativeKeys); chosen {
 		return nil
 	}
 	return formatFlags([]option{{loosePrefix + NativeKeys, "ON"}})

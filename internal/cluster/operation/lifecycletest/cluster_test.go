@@ -272,8 +272,7 @@ func (w *world) rolloutView() rollout.View {
 
 // inspectVersion requires a backup before an upgrade begins.
 func (w *world) inspectVersion(p rollout.Progress, floor version.MySQL) rollout.Checks {
-	waits := p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed
-	if parseVersion(w.desired.Spec.Version).Opens(floor) || !waits || p.Failed != "" || p.WaitingFor == rollout.WaitRestart {
+	if parseVersion(w.desired.Spec.Version).Opens(floor) || !p.AwaitsPreflight() {
 		return rollout.Checks{}
 	}
 	if w.asksForDowngrade() {

@@ -112,7 +112,7 @@ func (w *world) checkOffer() {
 // checkReturn runs when the primary role moves to another instance.
 func (w *world) checkReturn(to *instance) {
 	old := w.primary()
-	if to.name == w.progress().WayBack.Instance && w.progress().WayBack.Exists() && w.runs(old) && w.cluster.Spec.Version != oldVersion {
+	if to.name == w.progress().WayBack.Instance && w.lastResort(to) && w.runs(old) && w.cluster.Spec.Version != oldVersion {
 		w.failf("L9: a switchover to %s undoes the upgrade unasked", to.name)
 	}
 }

@@ -5,6 +5,7 @@ package wayback
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -17,8 +18,11 @@ import (
 // Describe returns the reason and the message of the condition WayBack. The reason is empty if it is absent.
 func Describe(v View) (reason mysqlv1.Reason, message string) {
 	w, c := v.Progress.WayBack, v.Cluster
+	if w.Exists() {
+		w = Next(v) // nothing is stored while the cluster is paused or its spec is invalid
+	}
 	switch i, _ := v.instance(w.Instance); {
-	case w.Returned && v.Progress.Revision != v.Progress.LastGood && follows(versionOf(c, v.Progress.Revision), v.Versions.Data):
+	case w.Returned && v.Progress.Revision != v.Progress.LastGood && follows(VersionOf(c, v.Progress.Revision), v.Versions.Data):
 		return mysqlv1.ReasonReturned, w.Ended + "; the upgrade is repeated unless you revert the version"
 	case w.Returned:
 		return mysqlv1.ReasonReturned, w.Ended
@@ -34,11 +38,20 @@ func Describe(v View) (reason mysqlv1.Reason, message string) {
 
 func offer(c *mysqlv1.MySQLCluster, w rollout.WayBack) string {
 	from, _ := revision.Stored(c, w.From)
-	edit := "spec.version to " + from.Spec.Version
-	if from.Spec.Image != "" {
-		edit = "spec.image to " + from.Spec.Image
+	to, _ := revision.Stored(c, w.To)
+	var edits []string
+	for _, field := range [][3]string{{"spec.version", from.Spec.Version, to.Spec.Version}, {"spec.image", from.Spec.Image, to.Spec.Image}} {
+		if name, earlier, later := field[0], field[1], field[2]; earlier != later && earlier == "" {
+			edits = append(edits, "remove "+name)
+		} else if earlier != later {
+			edits = append(edits, "set "+name+" to "+earlier)
+		}
 	}
-	return fmt.Sprintf("keeps MySQL %s until %s; to return with every write, set %s", w.Series, Until(c, w).UTC().Format(time.RFC3339), edit)
+	text := fmt.Sprintf("keeps MySQL %s until %s; to return with every write, %s", w.Series, Until(c, w).UTC().Format(time.RFC3339), strings.Join(edits, " and "))
+	if validation.IsStandby(c) {
+		text += ", after the primary site has returned"
+	}
+	return text
 }
 
 // WhyWithheld returns why a switchover may not choose a replica unless the primary is terminating, or "".
@@ -46,7 +59,8 @@ func WhyWithheld(c *mysqlv1.MySQLCluster, p rollout.Progress, replica string) st
 	switch w := p.WayBack; {
 	case w.Returned && isAheadOfSpec(c, replica):
 		return replica + " still has the MySQL series from before the return"
-	case !w.Exists():
+	case !w.Exists() && replica == w.Instance:
+		return replica + " has yet to be upgraded"
 	case !IsRequested(c) && replica == w.Instance:
 		return replica + " keeps MySQL " + w.Series + " as the way back; to return to it, revert the version"
 	case IsRequested(c) && replica != w.Instance && p.AwaitsSwitchover():

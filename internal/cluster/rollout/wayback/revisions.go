@@ -22,7 +22,7 @@ func Substitutes(c *mysqlv1.MySQLCluster, p rollout.Progress) map[string]revisio
 		if out[p.LastGood] = good; !found {
 			return nil
 		}
-		if versionOf(c, p.Revision).Series() != versionOf(c, p.LastGood).Series() {
+		if VersionOf(c, p.Revision).Series() != VersionOf(c, p.LastGood).Series() {
 			out[p.Revision] = good
 		}
 		return out
@@ -99,8 +99,16 @@ func Revisions(c *mysqlv1.MySQLCluster, p rollout.Progress, used map[string]bool
 	return list
 }
 
-// Mark tells package rollout which instance stays behind. It needs the revisions of the pods.
+// IsAhead reports whether a revision has the series that a return has left, and that the spec no longer asks for.
+func IsAhead(c *mysqlv1.MySQLCluster, p rollout.Progress, name string) bool {
+	return p.WayBack.Returned && follows(VersionOf(c, name), VersionOf(c, p.Goal()))
+}
+
+// Mark tells package rollout which instances have another series than the rest. It needs the revisions of the pods.
 func Mark(instances []rollout.Instance, c *mysqlv1.MySQLCluster, p rollout.Progress) {
+	for n, i := range instances {
+		instances[n].Ahead = IsAhead(c, p, i.Pod.Revision)
+	}
 	at := slices.IndexFunc(instances, func(i rollout.Instance) bool { return i.Name == p.WayBack.Instance })
 	if at < 0 {
 		return
@@ -111,6 +119,6 @@ func Mark(instances []rollout.Instance, c *mysqlv1.MySQLCluster, p rollout.Progr
 		i.Substitutes[name] = r.Name
 	}
 	// With the earlier series, one that has left the in-sync set after the end may have no donor.
-	own, wanted := versionOf(c, i.Pod.Revision), versionOf(c, i.InPlaceOf(p.LastGood))
+	own, wanted := VersionOf(c, i.Pod.Revision), VersionOf(c, i.InPlaceOf(p.LastGood))
 	i.Misplaced = follows(own, wanted) || follows(wanted, own) && !i.InSync && !i.FenceRequested
 }

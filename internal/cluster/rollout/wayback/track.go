@@ -22,12 +22,14 @@ type View struct {
 	Versions upgrade.View
 	// PrimaryRevision is that of the primary's pod, or empty.
 	PrimaryRevision string
-	Now             time.Time
+	// SpecInvalid is true while no pod can be recreated with another series.
+	SpecInvalid bool
+	Now         time.Time
 }
 
 // Next returns the state to store.
 func Next(v View) rollout.WayBack {
-	w, data, good := v.Progress.WayBack, v.Versions.Data, versionOf(v.Cluster, v.Progress.LastGood)
+	w, data, good := v.Progress.WayBack, v.Versions.Data, VersionOf(v.Cluster, v.Progress.LastGood)
 	switch to := cmp.Or(v.PrimaryRevision, v.Progress.Revision); {
 	case follows(data, good) && (w.To != to || w.Returned):
 		return v.begin(rollout.WayBack{Series: good.Series(), From: v.Progress.LastGood, To: to, Start: v.Now.Truncate(time.Second)})
@@ -39,9 +41,14 @@ func Next(v View) rollout.WayBack {
 	return v.afterEnd(w)
 }
 
-// afterEnd forgets the instance once it has the primary's series, and the rest with the next change of the spec.
+// afterEnd forgets the instance once it has the primary's series, and the rest with the next change of the spec. A
+// return is remembered until it is complete.
 func (v View) afterEnd(w rollout.WayBack) rollout.WayBack {
+	mayBeAhead := func(i upgrade.Instance) bool {
+		return i.Server == version.MySQL{} || follows(i.Server, v.Versions.Data)
+	}
 	switch i, found := v.instance(w.Instance); {
+	case w.Returned && slices.ContainsFunc(v.Versions.Instances, mayBeAhead):
 	case w.Instance == "" && v.Progress.Revision != revision.Of(v.Cluster).Name:
 		return rollout.WayBack{}
 	case !found || !follows(v.Versions.Data, i.Server) && i.Server != (version.MySQL{}) && !i.Mismatched():
@@ -55,8 +62,8 @@ func follows(later, earlier version.MySQL) bool {
 	return later != (version.MySQL{}) && earlier != (version.MySQL{}) && later.Upgrades(earlier)
 }
 
-// versionOf returns the version that a stored revision requests, or zero if it is unknown.
-func versionOf(c *mysqlv1.MySQLCluster, name string) (v version.MySQL) {
+// VersionOf returns the version that a stored revision requests, or zero if it is unknown.
+func VersionOf(c *mysqlv1.MySQLCluster, name string) (v version.MySQL) {
 	if stored, found := revision.Stored(c, name); found {
 		v, _ = validation.RequestedVersion(&stored.Apply(c).Spec)
 	}
@@ -140,8 +147,7 @@ func firstOf(objects []string) string { return append(slices.Clip(objects), "an 
 // upgradesAgain reports whether instances may get a series that the one that stays behind could not follow.
 func (v View) upgradesAgain() bool {
 	p := v.Progress
-	waits := (p.Phase == rollout.PhasePending || p.Phase == rollout.PhasePreflightFailed) && p.WaitingFor != rollout.WaitRestart
-	return !waits && p.Failed == "" && follows(versionOf(v.Cluster, p.Revision), v.Versions.Data)
+	return !p.AwaitsPreflight() && p.Failed == "" && follows(VersionOf(v.Cluster, p.Revision), v.Versions.Data)
 }
 
 // Until returns the end of the period. It follows the spec, so the user can change it meanwhile.
@@ -155,10 +161,12 @@ func IsRequested(c *mysqlv1.MySQLCluster) bool {
 	return series != "" && validation.Series(&c.Spec) == series
 }
 
-// Protect marks the instance whose data must not be upgraded, also before that decision is stored.
+// Protect marks the instance whose data must not be upgraded, also before that decision is stored. If it cannot
+// get another pod, that holds only while the cluster does not need it.
 func Protect(v View) upgrade.View {
 	out := v.Versions
-	if w := Next(v); w.Exists() {
+	spare := func(i upgrade.Instance) bool { return i.Running && i.Name != out.Primary }
+	if w := Next(v); w.Exists() && (!v.SpecInvalid || slices.ContainsFunc(out.Instances, spare)) {
 		out.Kept = w.Instance
 	}
 	return out

@@ -148,3 +148,51 @@ func TestInstanceSkipsNoSeries(t *testing.T) {
 		}
 	}
 }
+
+func TestConditionDoesNotWaitForTheStoredState(t *testing.T) {
+	v := upgraded()
+	v.Now = v.Now.Add(mysqlv1.DefaultWayBack)
+	if reason, message := Describe(v); reason != mysqlv1.ReasonWayBackEnded {
+		t.Errorf("after the period, the condition is %s: %s", reason, message)
+	}
+	if v.store(); WhyWithheld(v.Cluster, v.Progress, "db-0") == "" || WhyWithheld(v.Cluster, v.Progress, "db-2") != "" {
+		t.Error("until its upgrade, db-0 and no other replica must be withheld")
+	}
+}
+
+func TestAdviceNamesEachFieldOfTheUpgrade(t *testing.T) {
+	v := switchedOver()
+	v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Image = "mysql:8.4.2" })
+	v.PrimaryRevision = v.Progress.Revision
+	v.store()
+	if _, got := Describe(v); !strings.HasSuffix(got, "set spec.version to 8.0.32 and remove spec.image") {
+		t.Errorf("the condition is %q", got)
+	}
+}
+
+func TestInvalidSpecCostsTheWayBackOnlyIfWritesNeedTheInstance(t *testing.T) {
+	v := upgraded()
+	v.SpecInvalid, v.Versions.Instances[0].Running = true, false
+	withSpare := Protect(v).Kept
+	v.Versions.Instances[2].Running = false
+	if without := Protect(v).Kept; withSpare != "db-0" || without != "" {
+		t.Errorf("%q is protected beside another replica, and %q without one", withSpare, without)
+	}
+}
+
+func TestRevertAfterAFailoverCompletesTheReturn(t *testing.T) {
+	v := upgraded()
+	later := v.Progress.Revision
+	v.Versions.Primary, v.Versions.Data = "db-0", v80
+	v.Progress.WayBack, v.Progress.LastGood = Next(v), v.Progress.WayBack.From
+	if IsAhead(v.Cluster, v.Progress, later) {
+		t.Error("the upgraded replicas are rolled back although the spec asks for their series")
+	}
+	v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = v80.String() })
+	reverted := v.Progress.Revision
+	v.Progress.Revision = later // the edit is not stored yet
+	v.Progress.WayBack, v.Progress.Revision = Next(v), reverted
+	if !IsAhead(v.Cluster, v.Progress, later) {
+		t.Errorf("the upgraded replicas wait for the window, with %+v", v.Progress.WayBack)
+	}
+}

@@ -11,8 +11,7 @@ import (
 	"strings"
 	"time"
 
-	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
-
+	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rehearsal"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/upgrade"
@@ -34,7 +33,7 @@ type Findings struct {
 }
 
 // AwaitAcceptance holds the upgrade unless the cluster's annotation accepts all that was found for a series.
-func (f *Findings) AwaitAcceptance(cluster metav1.Object, series string) {
+func (f *Findings) AwaitAcceptance(cluster *mysqlv1.MySQLCluster, series string) {
 	// Accepting an upgrade without a rehearsal also covers a rehearsal that then finds nothing, but no other.
 	own := f.acceptance(cluster, series, cmp.Or(f.Rehearsal.Fingerprint, "unrehearsed"))
 	accepted := !own.Blocks(cluster.GetAnnotations())
@@ -58,8 +57,11 @@ func (f *Findings) AwaitAcceptance(cluster metav1.Object, series string) {
 	}
 }
 
-func (f *Findings) acceptance(cluster metav1.Object, series string, further ...string) finding.Finding {
+func (f *Findings) acceptance(cluster *mysqlv1.MySQLCluster, series string, further ...string) finding.Finding {
 	facts := []string{string(cluster.GetUID()), series}
+	if data := cluster.Status.MySQL; data != nil && data.UpgradeTime != nil { // an acceptance does not outlast a return
+		facts = append(facts, data.UpgradeTime.UTC().String())
+	}
 	for _, one := range f.Found {
 		facts = append(facts, one.Facts...)
 	}
