@@ -101,7 +101,8 @@ type RolloutStatus struct {
 	// +optional
 	OperatorUpgrade *OperatorUpgradeStatus `json:"operatorUpgrade,omitempty"`
 
-	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end.
+	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end, for at
+	// least a week.
 	// +optional
 	WayBack *WayBackStatus `json:"wayBack,omitempty"`
 

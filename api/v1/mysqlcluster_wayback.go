@@ -18,7 +18,7 @@ const ConditionWayBack ConditionType = "WayBack"
 const (
 	// ReasonWayBackKept means that reverting the version returns to the earlier series.
 	ReasonWayBackKept Reason = "WayBackKept"
-	// ReasonWayBackInterrupted means that the replica with the earlier series is not in sync. A return waits for it.
+	// ReasonWayBackInterrupted means that the replica with the earlier series is not in sync, or reports a problem.
 	ReasonWayBackInterrupted Reason = "WayBackInterrupted"
 	// ReasonWayBackEnded means that the upgrade is final. The message gives the cause. Only a restore gives the earlier
 	// series again.

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e2ad9ad42b4e1a456f35d5f551097c4ff3fb3e7c206a08251d22b9582cf01de0
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:048f237d49df4f9922d6d8637d2bd1ac253b6185eb614096108ae49faefd6145
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:e2ad9ad42b4e1a456f35d5f551097c4ff3fb3e7c206a08251d22b9582cf01de0
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:048f237d49df4f9922d6d8637d2bd1ac253b6185eb614096108ae49faefd6145
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -5858,8 +5858,9 @@ spec:
                     maxLength: 2048
                     type: string
                   wayBack:
-                    description: wayBack is set from the switchover of an upgrade
-                      to another series until the spec changes after its end.
+                    description: |-
+                      wayBack is set from the switchover of an upgrade to another series until the spec changes after its end, for at
+                      least a week.
                     properties:
                       ended:
                         description: ended is why there is no way back any more.

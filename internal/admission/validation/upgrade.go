@@ -33,7 +33,7 @@ func warnOfSeriesUpgrade(old, updated *mysqlv1.MySQLCluster) []string {
 	if why := WhyNoWayBack(&updated.Spec); why != "" {
 		warning += " cannot be undone once an upgraded instance is the primary, because " + why
 	} else {
-		warning += " can be undone only while the condition WayBack is True, for up to " + updated.Spec.UpdateStrategy.WayBackPeriod().String()
+		warning += " can be undone only while the condition WayBack is True, for the period of updateStrategy.wayBack"
 	}
 	if _, enabled := backupspec.ForCluster(updated); !enabled {
 		warning += "; no backup is taken first, because spec.backup is not set"

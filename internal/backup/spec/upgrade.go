@@ -21,8 +21,10 @@ func MatchesData(c *mysqlv1.MySQLCluster, instance mysqlv1.InstanceStatus) bool 
 // PredatesUpgrade reports whether a backup began before the cluster's last change of series, which is an upgrade or the
 // return from one. The cluster then needs a new full backup, even if it runs the series of that one again.
 func PredatesUpgrade(c *mysqlv1.MySQLCluster, backup *mysqlv1.MySQLBackup) bool {
-	m := c.Status.MySQL
-	return m != nil && m.UpgradeTime != nil && !TimeOf(backup.Status.StartTime).After(m.UpgradeTime.Time)
+	m, start := c.Status.MySQL, TimeOf(backup.Status.StartTime)
+	// The times have whole seconds.
+	return m != nil && m.UpgradeTime != nil &&
+		(start.Before(m.UpgradeTime.Time) || start.Equal(m.UpgradeTime.Time) && backup.Status.MySQLVersion != m.Version)
 }
 
 // ServerFor returns the version on which data of a version is restored. It prefers one that the cluster has run, and

@@ -143,8 +143,7 @@ func Adjust(v View) planner.View {
 // withRemovals marks the instances that the planner must fence or move the primary role away from.
 func (v View) withRemovals(out planner.View) planner.View {
 	stop := v.toStop()
-	_, enough := v.others(v.below(v.target()), "")
-	enough = enough && v.Waits.ScaleIn == "" // the operation that the scale-in waits for may need every instance
+	enough := v.needsNoSurplus()
 	out.Instances = slices.Clone(out.Instances)
 	for n, i := range out.Instances {
 		r, _ := live(i)
@@ -155,6 +154,13 @@ func (v View) withRemovals(out planner.View) planner.View {
 		out.Instances[n].Leaving = i.Leaving || surplus && stop == v.Cluster.HA.Primary && stop != ""
 	}
 	return out
+}
+
+// needsNoSurplus is false while the scale-in waits for an operation or an update, which may need every instance.
+func (v View) needsNoSurplus() bool {
+	remaining := v.below(v.target())
+	_, enough := v.others(remaining, "")
+	return enough && v.Waits.ScaleIn == "" && hasSuccessor(remaining, planner.Instance{})
 }
 
 // toStop returns the instance that the planner must fence now, or "". The conditions are checked on every pass, so an

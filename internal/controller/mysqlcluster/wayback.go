@@ -17,7 +17,7 @@ import (
 func wayBackView(s *scope) wayback.View {
 	return wayback.View{
 		Cluster: s.cluster, Progress: s.progress(), Versions: observedVersions(s), PrimaryRevision: s.podRevision(s.ha().Primary), Now: s.now,
-		SpecInvalid: s.invalid != nil,
+		SpecInvalid: s.invalid != nil, Trouble: s.observations[s.cluster.Status.WayBack().Instance].Snapshot.GetWhy(),
 	}
 }
 

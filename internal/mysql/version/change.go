@@ -69,6 +69,6 @@ func CheckChange(data, to MySQL) error {
 		return fmt.Errorf("MySQL %s can neither open nor clone the data of %s: keep %s or a later version, or import a "+
 			"dump into a new cluster", to, data, data)
 	}
-	return fmt.Errorf("the data belongs to MySQL %s and cannot be downgraded to %s: keep series %s, or restore a backup "+
-		"from before the upgrade into a new cluster", data, to.Series(), data.Series())
+	return fmt.Errorf("the data belongs to MySQL %s and cannot be downgraded to %s: use version %s, or restore a backup "+
+		"of MySQL %s into a new cluster", data, to.Series(), data, to.Series())
 }

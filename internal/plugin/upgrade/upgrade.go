@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"strings"
 	"time"
 	"uuid"
 
@@ -44,7 +45,7 @@ reads more rows. Interrupting it does not stop the rehearsal; to stop that, remo
 				return nil
 			}
 			if _, err := version.ParseMySQL(o.to); err != nil {
-				return fmt.Errorf("--to needs a full version, such as 9.7.4: %w", err)
+				return errors.New("--to needs a full version, such as 9.7.4")
 			}
 			return nil
 		},
@@ -79,6 +80,9 @@ func (o *options) setVersion(ctx context.Context, s cli.Session, c *mysqlv1.MySQ
 }
 
 func (o *options) rehearse(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster) error {
+	if series := c.Status.WayBack().Series; series != "" && strings.HasPrefix(o.to, series+".") {
+		return fmt.Errorf("a return to MySQL %s is not rehearsed; to take the way back, omit --check", series)
+	}
 	if _, err := rehearsal.PlanOf(c, o.to); err != nil {
 		return fmt.Errorf("cannot rehearse an upgrade of %s: %w", c.Name, err)
 	} else if err := cli.CheckAnswers(c); err != nil {

@@ -30,6 +30,8 @@ func Describe(v View) (reason mysqlv1.Reason, message string) {
 		return mysqlv1.ReasonWayBackEnded, "the upgrade cannot be undone, because " + w.Ended
 	case !w.Exists():
 		return "", ""
+	case v.Trouble != "":
+		return mysqlv1.ReasonWayBackInterrupted, w.Instance + " reports: " + v.Trouble + "; if it recovers, it " + offer(c, w)
 	case !i.Running:
 		return mysqlv1.ReasonWayBackInterrupted, w.Instance + " is not in sync, so a return waits; it " + offer(c, w)
 	}

@@ -15,6 +15,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
+// reportedFor is how long after an upgrade the condition stays at least.
+const reportedFor = 7 * 24 * time.Hour
+
 // View is the input of Next.
 type View struct {
 	Cluster  *mysqlv1.MySQLCluster
@@ -22,6 +25,8 @@ type View struct {
 	Versions upgrade.View
 	// PrimaryRevision is that of the primary's pod, or empty.
 	PrimaryRevision string
+	// Trouble is what the instance of the way back reports about itself, such as an error that its applier is retrying.
+	Trouble string
 	// SpecInvalid is true while no pod can be recreated with another series.
 	SpecInvalid bool
 	Now         time.Time
@@ -34,14 +39,14 @@ func Next(v View) rollout.WayBack {
 	case follows(data, good) && (w.To != to || w.Returned):
 		return v.begin(rollout.WayBack{Series: good.Series(), From: v.Progress.LastGood, To: to, Start: v.Now.Truncate(time.Second)})
 	case follows(good, data) && w.To != "" && !w.Returned:
-		return rollout.WayBack{To: w.To, Returned: true, Ended: v.Versions.Primary + " became the primary with MySQL " + data.Series()}
+		return rollout.WayBack{To: w.To, Start: w.Start, Returned: true, Ended: v.Versions.Primary + " became the primary with MySQL " + data.Series()}
 	case w.Exists():
 		return ended(w, v.whyEnded(w))
 	}
 	return v.afterEnd(w)
 }
 
-// afterEnd forgets the instance once it has the primary's series, and the rest with the next change of the spec. A
+// afterEnd forgets the instance once it has the primary's series, and the rest with a later change of the spec. A
 // return is remembered until it is complete.
 func (v View) afterEnd(w rollout.WayBack) rollout.WayBack {
 	mayBeAhead := func(i upgrade.Instance) bool {
@@ -49,7 +54,7 @@ func (v View) afterEnd(w rollout.WayBack) rollout.WayBack {
 	}
 	switch i, found := v.instance(w.Instance); {
 	case w.Returned && slices.ContainsFunc(v.Versions.Instances, mayBeAhead):
-	case w.Instance == "" && v.Progress.Revision != revision.Of(v.Cluster).Name:
+	case w.Instance == "" && v.Now.Sub(w.Start) > reportedFor && v.Progress.Revision != revision.Of(v.Cluster).Name:
 		return rollout.WayBack{}
 	case !found || !follows(v.Versions.Data, i.Server) && i.Server != (version.MySQL{}) && !i.Mismatched():
 		w.Instance = ""

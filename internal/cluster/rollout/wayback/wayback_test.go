@@ -70,6 +70,7 @@ func TestWayBackBeginsWithTheSwitchover(t *testing.T) {
 		"db-0 keeps MySQL 8.0 until 2030-01-02T00:00:00Z; to return with every write, set spec.version to 8.0.32": func(*View) {},
 
 		"db-0 is not in sync":      func(v *View) { v.Versions.Instances[0] = upgrade.Instance{Name: "db-0"} },
+		"db-0 reports: stopped":    func(v *View) { v.Trouble = "stopped" },
 		"db-2 keeps":               func(v *View) { v.Versions.Instances[0].Running, v.Versions.Instances[2].Data = false, v80 },
 		"no replica had MySQL 8.0": func(v *View) { v.Versions.Instances[0].Data = v84 },
 		"db-0 has lost its data":   func(v *View) { v.Versions.Instances[0].Replaced = true },
@@ -183,6 +184,7 @@ func TestInvalidSpecCostsTheWayBackOnlyIfWritesNeedTheInstance(t *testing.T) {
 func TestRevertAfterAFailoverCompletesTheReturn(t *testing.T) {
 	v := upgraded()
 	later := v.Progress.Revision
+	v.Now = v.Now.Add(2 * reportedFor)
 	v.Versions.Primary, v.Versions.Data = "db-0", v80
 	v.Progress.WayBack, v.Progress.LastGood = Next(v), v.Progress.WayBack.From
 	if IsAhead(v.Cluster, v.Progress, later) {

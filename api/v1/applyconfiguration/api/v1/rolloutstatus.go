@@ -53,7 +53,8 @@ type RolloutStatusApplyConfiguration struct {
 	RestartPods []string `json:"restartPods,omitempty"`
 	// operatorUpgrade is set while the automatic update after an operator upgrade is unfinished or rolled back.
 	OperatorUpgrade *OperatorUpgradeStatusApplyConfiguration `json:"operatorUpgrade,omitempty"`
-	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end.
+	// wayBack is set from the switchover of an upgrade to another series until the spec changes after its end, for at
+	// least a week.
 	WayBack *WayBackStatusApplyConfiguration `json:"wayBack,omitempty"`
 	// revisions holds the content of the revisions that this status or a pod refers to.
 	Revisions []RevisionStatusApplyConfiguration `json:"revisions,omitempty"`
