@@ -35,19 +35,23 @@ func (i Instance) staysBehind() bool { return len(i.Substitutes) > 0 }
 // templateOwner returns the instance that stays behind while its pod, and no other, is to be created. Otherwise it
 // returns the zero value.
 func (v View) templateOwner() Instance {
-	at, p := slices.IndexFunc(v.Instances, Instance.staysBehind), v.Update.Progress
+	at := slices.IndexFunc(v.Instances, Instance.staysBehind)
 	if at < 0 || v.Update.Restoring {
 		return Instance{}
 	}
 	i := v.Instances[at]
-	due := !i.Pod.Exists || i.Pod.Terminating || i.Misplaced || v.Request.Instance == i.Name
-	if p.WaitingFor == WaitPod {
-		due = p.Instance == i.Name && (due || i.Pod.UID == p.PodUID)
-	}
-	if !due || slices.ContainsFunc(v.Instances, func(o Instance) bool { return o.Name != i.Name && lacksPod(o) }) {
+	if !v.getsNewPod(i) || slices.ContainsFunc(v.Instances, func(o Instance) bool { return o.Name != i.Name && lacksPod(o) }) {
 		return Instance{}
 	}
 	return i
+}
+
+func (v View) getsNewPod(i Instance) bool {
+	due := !i.Pod.Exists || i.Pod.Terminating || i.Misplaced || v.Request.Instance == i.Name
+	if p := v.Update.Progress; p.WaitingFor == WaitPod {
+		return p.Instance == i.Name && (due || i.Pod.UID == p.PodUID)
+	}
+	return due
 }
 
 func lacksPod(i Instance) bool { return !i.Pod.Exists || isTerminating(i) }

@@ -165,8 +165,10 @@ func outputsOf(t *testing.T, cluster *mysqlv1.MySQLCluster) map[string]string {
 		"certificate":       (&Reconciler{}).certificateInput(s).Request("c-0", pki.Pair{}).DNSNames,
 		"planner input":     viewSpec(cluster),
 		"scaling input":     []any{scalingInput.Hibernate, scalingInput.Storage},
-		"update strategy": []any{clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)), clusterstate.FollowsOperator(cluster),
-			wayback.Until(cluster, rollout.WayBack{})},
+		"update strategy": []any{
+			clusterstate.UpdateStrategy(cluster.Spec.UpdateStrategy, time.Date(2026, 1, 1, 5, 0, 0, 0, time.UTC)), clusterstate.FollowsOperator(cluster),
+			wayback.Until(cluster, rollout.WayBack{}),
+		},
 		"router":      []any{built(router.Deployment(in)), router.Autoscaler(cluster)},
 		"lag limit":   clusterstate.MaxLagOf(cluster),
 		"volume size": s.state().WantedSize("c-0", claim),

@@ -19,7 +19,7 @@ func TestCheckChangeNamesTheRemedy(t *testing.T) {
 		"8.0 to 8.4":                 {MySQL{8, 0, 32}, MySQL{8, 4, 0}, ""},
 		"8.4 to 9.7":                 {MySQL{8, 4, 2}, MySQL{9, 7, 4}, ""},
 		"a skipped series":           {MySQL{8, 0, 32}, MySQL{9, 7, 4}, "upgrade to 8.4 first"},
-		"an earlier series":          {MySQL{8, 4, 0}, MySQL{8, 0, 44}, "restore a backup from before the upgrade"},
+		"an earlier series":          {MySQL{8, 4, 0}, MySQL{8, 0, 44}, "use version 8.4.0, or restore a backup of MySQL 8.0"},
 	} {
 		err := CheckChange(c.data, c.to)
 		if (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {

@@ -79,13 +79,18 @@ func (o *options) setVersion(ctx context.Context, s cli.Session, c *mysqlv1.MySQ
 	return nil
 }
 
-func (o *options) rehearse(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster) error {
+func (o *options) checkRehearsal(c *mysqlv1.MySQLCluster) error {
 	if series := c.Status.WayBack().Series; series != "" && strings.HasPrefix(o.to, series+".") {
 		return fmt.Errorf("a return to MySQL %s is not rehearsed; to take the way back, omit --check", series)
 	}
 	if _, err := rehearsal.PlanOf(c, o.to); err != nil {
 		return fmt.Errorf("cannot rehearse an upgrade of %s: %w", c.Name, err)
-	} else if err := cli.CheckAnswers(c); err != nil {
+	}
+	return cli.CheckAnswers(c)
+}
+
+func (o *options) rehearse(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluster) error {
+	if err := o.checkRehearsal(c); err != nil {
 		return err
 	}
 	r := mysqlv1.RehearseRequest{ID: uuid.NewV4().String(), Object: string(c.UID), Version: o.to}

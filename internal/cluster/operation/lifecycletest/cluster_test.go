@@ -253,7 +253,7 @@ func (w *world) rolloutView() rollout.View {
 			view.Instances[n].Crash = "its data cannot be used"
 		}
 	}
-	versionOf := func(revision string) version.MySQL { return parseVersion(w.revisions[revision].Spec.Version) }
+	versionOf := func(name string) version.MySQL { return parseVersion(w.revisions[name].Spec.Version) }
 	if own := w.primary().pod; own != nil && versions.Supersedes(own.server, versionOf(view.Update.Progress.LastGood)) {
 		view.Update.Superseding = own.revision
 	}

@@ -23,14 +23,14 @@ var (
 )
 
 // edit changes the spec, and stores the new revision.
-func (v *View) edit(change func(*mysqlv1.MySQLClusterSpec)) {
+func edit(v *View, change func(*mysqlv1.MySQLClusterSpec)) {
 	change(&v.Cluster.Spec)
 	v.Cluster.Status.Rollout.Revisions = revision.Known(v.Cluster)
 	v.Progress.Revision = revision.Of(v.Cluster).Name
 }
 
 // store does what package rollout and the controller do with the result.
-func (v *View) store() rollout.WayBack {
+func store(v *View) rollout.WayBack {
 	w := Next(*v)
 	v.Progress.WayBack = w
 	v.Cluster.Status.Rollout.WayBack = &mysqlv1.WayBackStatus{Series: w.Series, Instance: w.Instance}
@@ -42,11 +42,11 @@ func (v *View) store() rollout.WayBack {
 func switchedOver() View {
 	v := View{Cluster: &mysqlv1.MySQLCluster{}, Now: time.Date(2030, 1, 1, 0, 0, 0, 0, time.UTC)}
 	v.Cluster.Status.Rollout = &mysqlv1.RolloutStatus{}
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) {
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) {
 		s.Version, s.MySQL.Config = v80.String(), map[string]string{"max_connections": "50", "expire_logs_days": "3"}
 	})
 	v.Progress.LastGood = v.Progress.Revision
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) {
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) {
 		s.Version, s.MySQL.Config = v84.String(), map[string]string{"max_connections": "50", "mysql_native_password": "ON"}
 	})
 	v.PrimaryRevision, v.Versions = v.Progress.Revision, upgrade.View{Data: v84, Primary: "db-1", Instances: []upgrade.Instance{
@@ -59,9 +59,9 @@ func switchedOver() View {
 
 func upgraded() View {
 	v := switchedOver()
-	v.store()
+	store(&v)
 	v.Progress.LastGood, v.Progress.Phase = v.Progress.Revision, rollout.PhaseComplete
-	v.store()
+	store(&v)
 	return v
 }
 
@@ -79,7 +79,7 @@ func TestWayBackBeginsWithTheSwitchover(t *testing.T) {
 	} {
 		v := switchedOver()
 		change(&v)
-		kept, first := Protect(v).Kept, v.store()
+		kept, first := Protect(v).Kept, store(&v)
 		v.Now = v.Now.Add(time.Second)
 		if _, got := Describe(v); !strings.Contains(got, want) || kept != first.Instance || Next(v) != first {
 			t.Errorf("the condition is %q, want %q; %q is protected, and %+v becomes %+v", got, want, kept, first, Next(v))
@@ -89,8 +89,8 @@ func TestWayBackBeginsWithTheSwitchover(t *testing.T) {
 
 func TestWayBackEnds(t *testing.T) {
 	expire := func(v *View) { v.Now = v.Now.Add(mysqlv1.DefaultWayBack) }
-	revert := func(v *View) { v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = v80.String() }) }
-	again := func(v *View) { v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = "9.7.4" }) }
+	revert := func(v *View) { edit(v, func(s *mysqlv1.MySQLClusterSpec) { s.Version = v80.String() }) }
+	again := func(v *View) { edit(v, func(s *mysqlv1.MySQLClusterSpec) { s.Version = "9.7.4" }) }
 	for name, c := range map[string]struct {
 		change func(*View)
 		want   string
@@ -124,10 +124,10 @@ func TestInstanceGetsLaterChangesButNotThoseOfTheUpgrade(t *testing.T) {
 	if got := RevisionOf(v.Cluster, v.Progress, "db-0", v.Progress.Revision); got.Name != v.Progress.WayBack.From {
 		t.Errorf("the upgrade changes the instance to %+v", got)
 	}
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) {
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) {
 		s.Version, s.MySQL.Config = "8.4.3", map[string]string{"mysql_native_password": "ON", "wait_timeout": "9"}
 	})
-	v.store()
+	store(&v)
 	got, stored := revision.Stored(v.Cluster, RevisionOf(v.Cluster, v.Progress, "db-0", v.Progress.Revision).Name)
 	if want := map[string]string{"expire_logs_days": "3", "wait_timeout": "9"}; !stored || got.Spec.Version != "8.0.32" || !maps.Equal(got.Spec.MySQL.Config, want) {
 		t.Errorf("the instance gets %+v, want MySQL 8.0.32 with %v", got, want)
@@ -136,14 +136,14 @@ func TestInstanceGetsLaterChangesButNotThoseOfTheUpgrade(t *testing.T) {
 
 func TestInstanceSkipsNoSeries(t *testing.T) {
 	v := upgraded()
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = "9.7.4" })
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) { s.Version = "9.7.4" })
 	v.Progress.Phase = rollout.PhaseCanary
 	for _, step := range []struct {
 		server, data version.MySQL
 		want         string
 	}{{v80, v80, "8.4.2"}, {want: "8.4.2"}, {v84, v80, "8.4.2"}, {v84, v84, "9.7.4"}} {
 		v.Versions.Instances[0].Server, v.Versions.Instances[0].Data = step.server, step.data
-		v.store()
+		store(&v)
 		if got := RevisionOf(v.Cluster, v.Progress, "db-0", v.Progress.Revision).Spec.Version; got != step.want {
 			t.Errorf("with MySQL %s and the data of %s, it gets %s, want %s", step.server, step.data, got, step.want)
 		}
@@ -156,16 +156,16 @@ func TestConditionDoesNotWaitForTheStoredState(t *testing.T) {
 	if reason, message := Describe(v); reason != mysqlv1.ReasonWayBackEnded {
 		t.Errorf("after the period, the condition is %s: %s", reason, message)
 	}
-	if v.store(); WhyWithheld(v.Cluster, v.Progress, "db-0") == "" || WhyWithheld(v.Cluster, v.Progress, "db-2") != "" {
+	if store(&v); WhyWithheld(v.Cluster, v.Progress, "db-0") == "" || WhyWithheld(v.Cluster, v.Progress, "db-2") != "" {
 		t.Error("until its upgrade, db-0 and no other replica must be withheld")
 	}
 }
 
 func TestAdviceNamesEachFieldOfTheUpgrade(t *testing.T) {
 	v := switchedOver()
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Image = "mysql:8.4.2" })
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) { s.Image = "mysql:8.4.2" })
 	v.PrimaryRevision = v.Progress.Revision
-	v.store()
+	store(&v)
 	if _, got := Describe(v); !strings.HasSuffix(got, "set spec.version to 8.0.32 and remove spec.image") {
 		t.Errorf("the condition is %q", got)
 	}
@@ -190,7 +190,7 @@ func TestRevertAfterAFailoverCompletesTheReturn(t *testing.T) {
 	if IsAhead(v.Cluster, v.Progress, later) {
 		t.Error("the upgraded replicas are rolled back although the spec asks for their series")
 	}
-	v.edit(func(s *mysqlv1.MySQLClusterSpec) { s.Version = v80.String() })
+	edit(&v, func(s *mysqlv1.MySQLClusterSpec) { s.Version = v80.String() })
 	reverted := v.Progress.Revision
 	v.Progress.Revision = later // the edit is not stored yet
 	v.Progress.WayBack, v.Progress.Revision = Next(v), reverted
