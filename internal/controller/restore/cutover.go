@@ -61,6 +61,8 @@ func CutoverObstacle(c *mysqlv1.MySQLCluster, members []Member, backups spec.Bac
 	switch answer, frozen := running.Ask(operation.Cutover), whyFrozen(c); {
 	case answer.Verdict == operation.Refuse:
 		return Obstacle{Message: answer.Message, Final: true}
+	case changedSeries(c):
+		return Obstacle{Message: "the primary role has moved to an instance of another MySQL series, which cannot load the restored data", Final: true}
 	case frozen != "":
 		return Obstacle{Message: frozen, Final: step != mysqlv1.RestorePreparing}
 	case step == mysqlv1.RestoreStopping:
@@ -74,6 +76,12 @@ func CutoverObstacle(c *mysqlv1.MySQLCluster, members []Member, backups spec.Bac
 		return Obstacle{Message: answer.Message, Advancing: true}
 	}
 	return Obstacle{Message: whyMembersFail(c, members)}
+}
+
+// changedSeries reports whether the primary's series has changed in the current step, which a failover can cause.
+func changedSeries(c *mysqlv1.MySQLCluster) bool {
+	m := c.Status.MySQL
+	return m != nil && m.UpgradeTime != nil && !m.UpgradeTime.Before(&c.Status.Restore.StepTime)
 }
 
 // requestedTogether is how long before a restore a backup may have failed and still be meant to precede it.

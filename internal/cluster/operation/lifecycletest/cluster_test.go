@@ -71,8 +71,8 @@ func (w *world) report() {
 		}
 		status.Instances = append(status.Instances, out)
 	}
-	if primary := w.primary(); w.runs(primary) {
-		status.MySQL.Version = primary.volume.data.version.String()
+	if primary := w.primary(); w.runs(primary) && status.MySQL.Version != primary.volume.data.version.String() {
+		status.MySQL.Version, status.MySQL.UpgradeTime = primary.volume.data.version.String(), new(metav1.NewTime(w.now))
 	}
 	available := metav1.Condition{Status: metav1.ConditionFalse, Reason: "PrimaryClosed"}
 	switch step := w.restoreStatus().Step; {

@@ -117,6 +117,7 @@ func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 	for n, fault := range map[uint64]string{
 		1180:  "a drain moves the primary role to the later series after a return",
 		11631: "a scale-in and the upgrade of the last instance wait for each other over an empty one",
+		1815:  "a failover changes the series during a restore in place",
 		5381:  "the instance of the way back is recreated while it tries a change",
 	} {
 		w := newUpgradedWorld(n, "")
