@@ -19,12 +19,26 @@ func Instances(cluster *mysqlv1.MySQLCluster) int32 {
 		}
 		n = max(n, scaling.Replicas)
 	}
-	if ha := cluster.Status.HA; ha != nil {
-		for _, m := range slices.Concat(ha.InSync, ha.Joining) {
-			if ordinal, ok := naming.Ordinal(cluster.Name, m.Name); ok && ordinal < naming.MaxInstances {
-				n = max(n, int32(ordinal)+1) //nolint:gosec // at most 9
-			}
+	for _, name := range recordedInstances(&cluster.Status) {
+		if ordinal, ok := naming.Ordinal(cluster.Name, name); ok && ordinal < naming.MaxInstances {
+			n = max(n, int32(ordinal)+1) //nolint:gosec // at most 9
 		}
 	}
 	return min(n, naming.MaxInstances)
+}
+
+// recordedInstances includes those that are out of sync only while a restore has scaled the StatefulSet to zero, which
+// otherwise counts them.
+func recordedInstances(status *mysqlv1.MySQLClusterStatus) (names []string) {
+	if ha := status.HA; ha != nil {
+		for _, m := range slices.Concat(ha.InSync, ha.Joining) {
+			names = append(names, m.Name)
+		}
+	}
+	if status.Restore != nil && status.Restore.Step == mysqlv1.RestoreStopping {
+		for _, i := range status.Instances {
+			names = append(names, i.Name)
+		}
+	}
+	return names
 }

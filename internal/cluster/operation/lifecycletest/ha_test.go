@@ -12,6 +12,7 @@ import (
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
+	"github.com/keelson-dev/mysql-operator/internal/cluster/resources"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/scaling"
@@ -54,10 +55,7 @@ func (w *world) age(i *instance) time.Duration {
 }
 
 func (w *world) count() int {
-	existing := max(w.set.replicas, int(*w.cluster.Spec.Replicas))
-	for _, m := range w.ha().InSync {
-		existing = max(existing, w.member(m.Name).ordinal+1)
-	}
+	existing := max(w.set.replicas, int(resources.Instances(w.cluster)))
 	return convert.ScalingToState(w.cluster.Status.Scaling).Count(int(*w.cluster.Spec.Replicas), existing)
 }
 

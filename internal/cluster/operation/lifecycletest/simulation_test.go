@@ -118,6 +118,7 @@ func TestSimulationPassesSeedsThatHaveFailed(t *testing.T) {
 		1180:  "a drain moves the primary role to the later series after a return",
 		11631: "a scale-in and the upgrade of the last instance wait for each other over an empty one",
 		1815:  "a failover changes the series during a restore in place",
+		12649: "a scale-in during a restore forgets an instance that is out of sync",
 		5381:  "the instance of the way back is recreated while it tries a change",
 	} {
 		w := newUpgradedWorld(n, "")
