@@ -169,7 +169,7 @@ func TestUpgradeFrom80To97(t *testing.T) {
 		must(t, patchVersion(t, flat, "9.7.4"))
 		c = runsVersion(t, c, "9.7.4", 1)
 		isBackedUpAround(t, c, begun)
-		versionIsRefused(t, flat, "8.0.32", "cannot be lowered")
+		versionIsRefused(t, flat, "8.0.32", "one step at a time")
 	})
 	equalSets(t, c)
 	becomes(t, c, backupTimeout, state{mysqlv1.ConditionBinlogsArchived, metav1.ConditionTrue, ""})
