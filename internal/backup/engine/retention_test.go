@@ -22,6 +22,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/backup/repository"
 	"github.com/keelson-dev/mysql-operator/internal/task"
+	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
+	"github.com/keelson-dev/mysql-operator/internal/testing/mysqld"
 	"github.com/keelson-dev/mysql-operator/internal/testing/s3"
 )
 
@@ -83,7 +85,7 @@ func (s site) runner(kind task.Kind, id string) Runner {
 	t.Kind, t.Backup = kind, &task.Backup{ID: id, WindowDays: 1}
 	// A new backup fails on these credentials, before it connects to anything.
 	t.Cluster = &task.Cluster{Namespace: "shop", Name: "orders", CredentialsDir: s.t.TempDir()}
-	return Runner{Task: t, Report: &task.Reporter{}, Log: logr.Discard()}
+	return Runner{Programs: tempserver.Programs{Dir: mysqld.Bin(s.t)}, Task: t, Report: &task.Reporter{}, Log: logr.Discard()}
 }
 
 // run runs a task. A backup whose ID is stored succeeds, as a repeated attempt does.
