@@ -1440,7 +1440,7 @@ spec:
     ## Limitations
 
     * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
-    * An upgrade to the next MySQL series cannot be rolled back after its switchover.
+    * An upgrade to the next MySQL series can be undone for 24 hours by default, and only with three or more instances.
     * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and creates indexes only if you permit it.
     * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
     * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.

@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:048f237d49df4f9922d6d8637d2bd1ac253b6185eb614096108ae49faefd6145
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:3efa3e7db717f2662ffba4882b8933dbbcf465b8b4d670a4589d3c1bc47c2715
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3102,7 +3102,7 @@ properties:
       ## Limitations
 
       * By default, writes block while fewer than two instances are in sync. There is no failover while the operator is down.
-      * An upgrade to the next MySQL series cannot be rolled back after its switchover.
+      * An upgrade to the next MySQL series can be undone for 24 hours by default, and only with three or more instances.
       * The autopilot follows fixed rules and keeps what measurably helps. It does not search for an optimum, and creates indexes only if you permit it.
       * A MySQLUser cannot have roles, column privileges, `GRANT OPTION` or administrative privileges. Create such accounts with SQL.
       * You can supply the server certificate, but not the cluster's internal CA. Client certificates from your CA are not accepted.
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:048f237d49df4f9922d6d8637d2bd1ac253b6185eb614096108ae49faefd6145
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:3efa3e7db717f2662ffba4882b8933dbbcf465b8b4d670a4589d3c1bc47c2715
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4
