@@ -68,10 +68,12 @@ nav:
   - reference/failover.md
   - reference/router.md
   - reference/imports.md
+  - reference/restores.md
   - reference/table-restores.md
   - reference/autopilot.md
   - reference/network.md
   - reference/olm.md
+  - reference/alerts.md
   - reference/events.md
   - reference/metrics.md
   - reference/config.md

@@ -10,13 +10,13 @@ import (
 )
 
 func TestEveryAlertIsDocumented(t *testing.T) {
-	overview, troubleshooting := read(t, "docs/monitoring.md"), read(t, "docs/troubleshooting.md")
+	overview, troubleshooting := read(t, "docs/reference/alerts.md"), read(t, "docs/troubleshooting.md")
 	for _, r := range rules(t) {
 		if r.Annotations["summary"] == "" || r.Annotations["description"] == "" {
 			t.Errorf("%s needs a summary and a description", r.Alert)
 		}
 		if row := "| `" + r.Alert + "` | " + r.Labels["severity"] + " |"; !strings.Contains(overview, row) {
-			t.Errorf("docs/monitoring.md has no row %q", row)
+			t.Errorf("docs/reference/alerts.md has no row %q", row)
 		}
 		if url := r.Annotations["runbook_url"]; !strings.HasSuffix(url, "docs/troubleshooting.md#"+strings.ToLower(r.Alert)) {
 			t.Errorf("%s links to %q, want its own section", r.Alert, url)

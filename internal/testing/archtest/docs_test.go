@@ -40,6 +40,18 @@ func TestPagesHaveNoDatesOrCommits(t *testing.T) {
 	}
 }
 
+// TestTaskPagesFitTheWordBudget keeps the manual short. It counts as `cat docs/*.md | wc -w` does in a UTF-8 locale.
+func TestTaskPagesFitTheWordBudget(t *testing.T) {
+	const budget = 56344 // the size of these pages in release 0.5.0
+	words := 0
+	for _, name := range files(t, ":(glob)docs/*.md") {
+		words += len(strings.Fields(string(read(t, name))))
+	}
+	if words == 0 || words > budget {
+		t.Errorf("docs/*.md have %d words, want 1 to %d; delete duplicates, internals and fixed limits", words, budget)
+	}
+}
+
 func TestDatesAndCommitsIgnoreExamples(t *testing.T) {
 	got := datesAndCommits("Run on 2026-12-24 at `76ca0fc`. Set `2026-01-02`, 2026-01-02 03:04 or 2026-01-02T03:04:05Z; " +
 		"binlog.1000000001 was defaced by 3e11fa47-71ca-11e1-9e33-c80aa9429562.")
