@@ -3,6 +3,7 @@
 package olm
 
 import (
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +13,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/blang/semver/v4"
+	"github.com/google/go-cmp/cmp"
 	"sigs.k8s.io/yaml"
 )
 
@@ -58,15 +61,17 @@ func firstOpenShift(kubernetes int) int {
 	return 0
 }
 
-// operatorConfig and releaseConfig are the schemas of ci.yaml and release-config.yaml. The pipelines reject other
-// fields.
+// The files that accompany a bundle, with the fields that each pipeline reads.
 type (
-	operatorConfig struct {
+	operatorHubConfig struct {
+		Reviewers   []string `json:"reviewers"`
+		UpdateGraph string   `json:"updateGraph"`
+	}
+	openShiftConfig struct {
 		Reviewers []string `json:"reviewers"`
 		FBC       struct {
-			Enabled  bool   `json:"enabled"`
-			Strategy string `json:"version_promotion_strategy"`
-			Mapping  []struct {
+			Enabled bool `json:"enabled"`
+			Mapping []struct {
 				Template string   `json:"template_name"`
 				Catalogs []string `json:"catalog_names"`
 				Type     string   `json:"type"`
@@ -74,93 +79,116 @@ type (
 		} `json:"fbc"`
 	}
 	releaseConfig struct {
-		Merge     *bool `json:"merge"`
-		Templates []struct {
-			Template  string   `json:"template_name"`
-			Channels  []string `json:"channels"`
-			Default   string   `json:"defaultChannel"`
-			Replaces  string   `json:"replaces"`
-			Skips     []string `json:"skips"`
-			SkipRange string   `json:"skipRange"`
-		} `json:"catalog_templates"`
+		Templates []releaseTemplate `json:"catalog_templates"`
+	}
+	releaseTemplate struct {
+		Template string   `json:"template_name"`
+		Channels []string `json:"channels"`
+		Default  string   `json:"defaultChannel"`
+		Replaces string   `json:"replaces"`
 	}
 )
 
-func readCommunity(t *testing.T, name string, into any) {
+const stableChannel = "stable-v0"
+
+func readSubmitted(t *testing.T, into any, path ...string) {
 	t.Helper()
-	text, err := os.ReadFile(filepath.Join(root, "hack", "community", name))
+	text, err := os.ReadFile(filepath.Join(path...))
 	if err != nil {
 		t.Fatal(err)
 	}
 	if err := yaml.UnmarshalStrict(text, into); err != nil {
-		t.Fatalf("the pipeline would refuse %s: %v", name, err)
+		t.Fatalf("the pipeline would refuse or ignore a part of %s: %v", path[len(path)-1], err)
 	}
 }
 
-// TestSubmission checks the community pipelines' requirements for the two files that accompany a bundle.
-func TestSubmission(t *testing.T) {
-	var operator operatorConfig
-	readCommunity(t, "ci.yaml", &operator)
-	if !operator.FBC.Enabled || len(operator.FBC.Mapping) != 1 {
-		t.Fatalf("ci.yaml has %+v, want a file-based catalog from one template", operator.FBC)
+// submit runs the manual's commands for a repository that has the earlier submissions. It returns the operator's
+// directory there, and the version that the commands must have added.
+func submit(t *testing.T, repository string, earlier ...string) (dir, newest string) {
+	t.Helper()
+	blocks := strings.Split(read(t, "docs/development/releasing.md"), "```")
+	i := slices.IndexFunc(blocks, func(block string) bool { return strings.Contains(block, "$ to=../"+repository+"/") })
+	if i < 0 {
+		t.Fatalf("the manual has no commands for %s", repository)
 	}
-	if !slices.Contains([]string{"", "never", "review-needed", "always"}, operator.FBC.Strategy) {
-		t.Errorf("ci.yaml has the unknown strategy %q", operator.FBC.Strategy)
-	}
-	mapping := operator.FBC.Mapping[0]
-	if mapping.Template == "" || mapping.Type != "olm.template.basic" || !slices.Equal(mapping.Catalogs, []string{"latest"}) {
-		t.Errorf("ci.yaml maps %+v; OperatorHub.io has one catalog, latest", mapping)
-	}
-
-	var release releaseConfig
-	readCommunity(t, "release-config.yaml", &release)
-	if len(release.Templates) != 1 || release.Templates[0].Template != mapping.Template {
-		t.Fatalf("release-config.yaml has %+v, want the template %s of ci.yaml", release.Templates, mapping.Template)
-	}
-	offered := release.Templates[0].Channels
-	if len(offered) == 0 {
-		t.Error("release-config.yaml offers a release in no channel")
-	}
-	known := load(t, filepath.Join(root, "bundle")).Channels
-	for _, channel := range offered {
-		if !slices.Contains(known, channel) {
-			t.Errorf("release-config.yaml offers a release in %s; the bundle knows %q", channel, known)
-		}
-	}
-}
-
-// TestSubmissionRecipeOffersNewestReleaseInStable runs the commands of the manual on an empty repository.
-func TestSubmissionRecipeOffersNewestReleaseInStable(t *testing.T) {
-	_, section, _ := strings.Cut(read(t, "docs/development/releasing.md"), "## Submit to OperatorHub")
-	_, recipe, _ := strings.Cut(section, "```console")
-	recipe, _, _ = strings.Cut(recipe, "```")
 	checkout, err := filepath.Abs(root)
 	if err != nil {
 		t.Fatal(err)
 	}
-	const setup = `git init -q community-operators; mkdir checkout; cd checkout; ln -s "$0/test" "$0/hack" .`
-	command := exec.CommandContext(t.Context(), "sh", "-ec", setup+strings.ReplaceAll(recipe, "\n$ ", "\n"), checkout)
-	command.Dir = t.TempDir()
+	work := t.TempDir()
+	dir = filepath.Join(work, repository, "operators", packageCSV)
+	for _, version := range earlier {
+		if err := os.MkdirAll(filepath.Join(dir, version), 0o750); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const setup = `git init -q "$1"; mkdir checkout; cd checkout; ln -s "$0/test" "$0/hack" .`
+	recipe := strings.ReplaceAll(strings.TrimPrefix(blocks[i], "console"), "\n$ ", "\n")
+	command := exec.CommandContext(t.Context(), "sh", "-ec", setup+recipe+"git -C $to log -1 | grep -q Signed-off-by:", checkout, repository)
+	command.Dir = work
 	command.Env = []string{
 		"PATH=" + os.Getenv("PATH"), "GIT_CONFIG_NOSYSTEM=1", "GIT_AUTHOR_NAME=test", "GIT_COMMITTER_NAME=test", "EMAIL=test@example.com",
 	}
 	if out, err := command.CombinedOutput(); err != nil {
-		t.Fatalf("run the recipe: %v\n%s", err, out)
+		t.Fatalf("run the commands: %v\n%s", err, out)
 	}
-	configs, err := filepath.Glob(filepath.Join(command.Dir, "community-operators", "operators", packageCSV, "*", "release-config.yaml"))
-	if err != nil || len(configs) != 1 {
-		t.Fatalf("the recipe wrote %q, want one release-config.yaml: %v", configs, err)
-	}
-	submitted := load(t, filepath.Dir(configs[0]))
+	var version semver.Version
 	for name, bundle := range bundles(t) {
-		if name != "this release" && bundle.CSV.Spec.Version.GT(submitted.CSV.Spec.Version.Version) {
-			t.Errorf("the recipe submits %s, but %s is newer", submitted.CSV.Name, name)
+		if name != "this release" && bundle.CSV.Spec.Version.GT(version) {
+			version = bundle.CSV.Spec.Version.Version
 		}
 	}
-	const stable = "stable-v0"
-	var config releaseConfig
-	readCommunity(t, "release-config.yaml", &config)
-	if to := config.Templates[0]; !slices.Contains(to.Channels, stable) || to.Default != stable || !slices.Contains(submitted.Channels, stable) {
-		t.Errorf("a bundle of the channels %q is submitted to %+v, want %s as a channel and as the default", submitted.Channels, to, stable)
+	return dir, version.String()
+}
+
+func expectEntries(t *testing.T, dir string, want ...string) {
+	t.Helper()
+	got, err := fs.Glob(os.DirFS(dir), "*")
+	if err != nil || !slices.Equal(got, want) {
+		t.Errorf("%s has %q (%v), want %q", filepath.Base(dir), got, err, want)
+	}
+}
+
+// OperatorHub.io takes every subdirectory for a version, and refuses any file beside them except ci.yaml.
+func TestOperatorHubSubmissionHasAnUpgradePath(t *testing.T) {
+	dir, newest := submit(t, "community-operators")
+	expectEntries(t, dir, newest, "ci.yaml")
+	expectEntries(t, filepath.Join(dir, newest), "manifests", "metadata", "tests")
+	var config operatorHubConfig
+	if readSubmitted(t, &config, dir, "ci.yaml"); config.UpdateGraph != "semver-mode" {
+		t.Errorf("updateGraph is %q; bundles without replaces need semver-mode", config.UpdateGraph)
+	}
+	// That catalog has only what the bundles declare.
+	for name, bundle := range bundles(t) {
+		if bundle.DefaultChannel != stableChannel || !slices.Contains(bundle.Channels, stableChannel) {
+			t.Errorf("%s has the channels %q and the default %q, want %s in both", name, bundle.Channels, bundle.DefaultChannel, stableChannel)
+		}
+		if csv := bundle.CSV; csv.Spec.Replaces != "" || len(csv.Spec.Skips) > 0 || csv.Annotations["olm.skipRange"] != "" {
+			t.Errorf("%s declares upgrades of its own, which can name a release that was never submitted", name)
+		}
+	}
+}
+
+func TestOpenShiftSubmissionReplacesThePreviousOne(t *testing.T) {
+	for replaces, earlier := range map[string][]string{"": nil, packageCSV + ".v0.0.10": {"0.0.9", "0.0.10"}} {
+		dir, newest := submit(t, "community-operators-prod", earlier...)
+		expectEntries(t, filepath.Join(dir, newest), "manifests", "metadata", "release-config.yaml", "tests")
+		var config openShiftConfig
+		if readSubmitted(t, &config, dir, "ci.yaml"); !config.FBC.Enabled || len(config.FBC.Mapping) != 1 {
+			t.Fatalf("ci.yaml has %+v, want a file-based catalog from one template", config.FBC)
+		}
+		mapping := config.FBC.Mapping[0]
+		if mapping.Template == "" || mapping.Type != "olm.template.basic" || len(mapping.Catalogs) == 0 {
+			t.Fatalf("ci.yaml maps %+v, want a basic template and its catalogs", mapping)
+		}
+		if annotations := read(t, "test/olm/bundles/"+newest+"/metadata/annotations.yaml"); !strings.Contains(annotations, "openshift.versions: "+mapping.Catalogs[0]+"\n") {
+			t.Errorf("the catalogs %q do not begin with the first OpenShift version of the bundle", mapping.Catalogs)
+		}
+		var release releaseConfig
+		readSubmitted(t, &release, dir, newest, "release-config.yaml")
+		want := []releaseTemplate{{Template: mapping.Template, Channels: []string{stableChannel}, Default: stableChannel, Replaces: replaces}}
+		if diff := cmp.Diff(want, release.Templates); diff != "" {
+			t.Errorf("release-config.yaml after the submissions %q (-want +got):\n%s", earlier, diff)
+		}
 	}
 }
