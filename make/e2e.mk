@@ -33,13 +33,15 @@ E2E_GROUPS := $(shell awk '/^[a-z]/ {print "e2e-" $$1}' test/e2e/groups.txt)
 group_tests = ^Test($(shell sed -n 's/^$(@:e2e-%=%)  *//p' test/e2e/groups.txt | tr ' ' '|'))
 run_group = $(call on_cluster,$(call gotest,$@,.,-tags e2e -count=1 -timeout 90m -run "$(or $(TESTS),$(group_tests))" ./test/e2e $(GROUP_FLAGS)))
 GROUP_FLAGS = -sites.switchovers $(SWITCHOVERS) -heavy.kills $(HEAVY_KILLS) -heavy.partitions $(HEAVY_PARTITIONS) \
-	-heavy.warehouses $(HEAVY_WAREHOUSES) -heavy.bulk-mb $(HEAVY_BULK_MB)
+	-heavy.warehouses $(HEAVY_WAREHOUSES) -heavy.bulk-mb $(HEAVY_BULK_MB) -heavy.consumer-kills $(CONSUMER_KILLS)
 # SWITCHOVERS is the number of switchovers between sites, by stream and by archive.
 SWITCHOVERS ?= 10
 # HEAVY_KILLS and HEAVY_PARTITIONS are the faults of e2e-heavy-faults. HEAVY_WAREHOUSES is the size of TPC-C.
 HEAVY_KILLS ?= 30
 HEAVY_PARTITIONS ?= 5
 HEAVY_WAREHOUSES ?= 1
+# CONSUMER_KILLS is the number of kills in e2e-heavy-consumers.
+CONSUMER_KILLS ?= 20
 # UNSUPPORTED has the commits of the releases before those in RELEASED that had volumes.
 UNSUPPORTED := 0.2.0=1bd0e48 0.3.0=2a4b9bfa 0.4.0=7da5ed8d
 VOLUMES_OF ?= 0.2.0 0.3.0 0.4.0
@@ -72,7 +74,7 @@ e2e-import: needs-micromamba import-sources ## Import MySQL 5.7, 8.0, 8.4 and a 
 e2e-sites: needs-micromamba ## Switch over between sites (SWITCHOVERS=10); needs micromamba.
 e2e-heavy-limits: ## Test bulk loads, large rows and a saturated CPU under memory and CPU limits.
 e2e-heavy-faults: ## Kill and partition instances, and restore a cluster and its namespace, under the heavy workload (HEAVY_KILLS=30, HEAVY_PARTITIONS=5).
-e2e-heavy-consumers: ## Check that real binlog consumers get exactly the history through 20 kills and two clones; needs Node.js 26.
+e2e-heavy-consumers: ## Check that real binlog consumers get exactly the history through CONSUMER_KILLS=20 kills and two clones; needs Node.js 26.
 e2e-heavy-operations: ## Back up, restore, update, scale and index a cluster under the heavy workload.
 e2e-heavy-migrations: needs-micromamba $(OLDEST_SOURCE_DIR)/installed ## Upgrade, import and switch sites under the heavy workload; needs micromamba.
 $(filter-out e2e-disaster e2e-drivers e2e-heavy-consumers,$(E2E_GROUPS)): $(TOOL_gotestsum)

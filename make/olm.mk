@@ -233,5 +233,5 @@ cluster-load-sdk: $(TOOL_operator-sdk)
 test-olm: DEVCLUSTER_NAME = olm
 test-olm: $(TOOL_gotestsum) $(TOOL_operator-sdk) ## Test scorecard, install, upgrades, uninstall and reinstall with a real OLM (root, 30 minutes).
 	E2E_CATALOG_IMAGE='$(CATALOG_IMG)' E2E_BUNDLE_IMAGE='$(BUNDLE_IMAGE)' E2E_NEXT='$(NEXT)' E2E_OPERATOR_SDK='$(TOOL_operator-sdk)' \
-		hack/on-olm '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -failfast -timeout 60m -run "$(or $(TESTS),^TestOLM)" ./test/e2e)'
+		hack/on-olm '$(DEVCLUSTER_NAME)' bash -euo pipefail -c '$(MAKE) --no-print-directory scorecard; $(call gotest,test-olm,.,-tags e2e$(comma)olm -count=1 -failfast -timeout 90m -run "$(or $(TESTS),^TestOLM)" ./test/e2e)'
 	@[ '$(SKIP_TESTS)' ] || grep -q '"Action":"pass",.*"Test":"TestOLM' $(RESULTS)/test-olm.jsonl || { echo "test-olm: no test has run" >&2; exit 1; }

@@ -9,6 +9,7 @@ import (
 	"bytes"
 	"context"
 	"errors"
+	"flag"
 	"fmt"
 	"os"
 	"os/exec"
@@ -31,7 +32,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/test/framework"
 )
 
-const consumerKills = 20
+var consumerKills = flag.Int("heavy.consumer-kills", 20, "the number of kills under binlog consumers; at least 3")
 
 // binlogProgram is a consumer on this machine that prints each GTID, and is restarted when it ends.
 type binlogProgram struct {
@@ -104,11 +105,23 @@ func (p *binlogProgram) received(t *testing.T) gtid.Set {
 	return p.begun
 }
 
+// mysqlbinlogCommand returns the command of a binlogProgram whose user is mysqlbinlog.
+func mysqlbinlogCommand(t *testing.T, host string) func(held string) []string {
+	t.Helper()
+	program := filepath.Join(mysqld.Bin(t), "mysqlbinlog")
+	return func(held string) []string {
+		return []string{
+			"stdbuf", "-oL", program, "--no-defaults", "--host=" + host, "--user=mysqlbinlog", "--stop-never", "--verify-binlog-checksum",
+			"--read-from-remote-source=BINLOG-DUMP-GTIDS", "--base64-output=DECODE-ROWS", "--connection-server-id=7001", "--exclude-gtids=" + held, "",
+		}
+	}
+}
+
 func declareConsumer(t *testing.T, c *mysqlv1.MySQLCluster, name string) (password string) {
 	t.Helper()
 	user, secret := &mysqlv1.MySQLUser{Namespace: c.Namespace, Name: name}, &corev1.Secret{}
 	user.Spec.MySQLClusterRef.Name = c.Name
-	user.Spec.Grants = []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT", "REPLICATION SLAVE", "REPLICATION CLIENT"}}}
+	user.Spec.Grants = []mysqlv1.Grant{{Privileges: []mysqlv1.Privilege{"SELECT", "RELOAD", "SHOW DATABASES", "REPLICATION SLAVE", "REPLICATION CLIENT"}}}
 	must(t, env.Create(t.Context(), user))
 	awaitSQLObject(t, user, &user.Status.SQLObjectStatus)
 	must(t, env.Get(t.Context(), client.ObjectKeyFromObject(user), secret))
@@ -134,12 +147,7 @@ func TestHeavyConsumersGetTheHistory(t *testing.T) {
 	host, start := serviceIP(t, l.c.Namespace, naming.ServiceBinlog(l.c.Name)), executedSet(t, l.c)
 	programs := []*binlogProgram{{user: "zongji", command: func(held string) []string {
 		return []string{"node", "testdata/drivers/binlog.cjs", host, "zongji", held}
-	}}, {user: "mysqlbinlog", command: func(held string) []string {
-		return []string{
-			"stdbuf", "-oL", filepath.Join(mysqld.Bin(t), "mysqlbinlog"), "--no-defaults", "--host=" + host, "--user=mysqlbinlog", "--stop-never", "--verify-binlog-checksum",
-			"--read-from-remote-source=BINLOG-DUMP-GTIDS", "--base64-output=DECODE-ROWS", "--connection-server-id=7001", "--exclude-gtids=" + held, "",
-		}
-	}}}
+	}}, {user: "mysqlbinlog", command: mysqlbinlogCommand(t, host)}}
 	for _, p := range programs {
 		p.password, p.begun, p.complete = declareConsumer(t, l.c, p.user), start, start
 		p.start(t)
@@ -149,7 +157,7 @@ func TestHeavyConsumersGetTheHistory(t *testing.T) {
 		"SOURCE_SSL = 1, SOURCE_AUTO_POSITION = 1, SOURCE_CONNECT_RETRY = 1, SOURCE_RETRY_COUNT = 100000; START REPLICA IO_THREAD", start, host, declareConsumer(t, l.c, "replica")))
 
 	l.underLoad(t, func(load *framework.Load) {
-		for n := range consumerKills {
+		for n := range *consumerKills {
 			began, c := time.Now(), ready(t, l.c, heavyTimeout)
 			if n%4 == 1 {
 				l.killAheadOfReplicas(t, c)

@@ -27,28 +27,7 @@ import (
 func (images operatorImages) replacesHAProxy(t *testing.T) {
 	images.installPrevious(t)
 	c, r := withRouter(t, "two_instances", framework.Router())
-	hasRouters(t, c, mysqlv1.DefaultRouterReplicas, time.Minute)
-	before, template := haproxyPods(t, c), routerTemplate(t, c)
-	if len(before) != int(mysqlv1.DefaultRouterReplicas) {
-		t.Fatalf("the previous release runs %d HAProxy pods, want %d", len(before), mysqlv1.DefaultRouterReplicas)
-	}
-
-	r.write(t, "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(16))")
-	r.writesGoOnThrough(t, r.host, 1, func() {
-		must(t, runOperator(t.Context(), images.current, 1))
-		becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
-		awaitRouterReconcile(t, c)
-		r.reaches(t, naming.PortRouterWrites, c.Status.HA.Primary)
-	})
-	if after := haproxyPods(t, c); !slices.Equal(after, before) {
-		t.Fatalf("the upgrade replaced HAProxy pods: they were %v and are %v", before, after)
-	}
-	if diff := cmp.Diff(template, routerTemplate(t, c)); diff != "" {
-		t.Fatalf("the upgrade changed the router's pod template (-before +after):\n%s", diff)
-	}
-	if !hasRouterConfig(t, c) {
-		t.Fatal("the upgrade deleted HAProxy's ConfigMap")
-	}
+	r.outlastsUpgrade(t, c, func() { must(t, runOperator(t.Context(), images.current, 1)) })
 
 	install(t, c).shows(t, []string{"All instances are restarted"}, "restart")
 	expectManager(t, c, images.current)
@@ -62,6 +41,44 @@ func (images operatorImages) replacesHAProxy(t *testing.T) {
 	r.reaches(t, naming.PortRouterWrites, ready(t, c, upgradeTimeout).Status.HA.Primary)
 	if got := secretValue(t, c.Namespace, naming.SecretApp(c.Name), naming.KeyAppHost); got != naming.ServiceHost(c.Namespace, naming.ServiceRW(c.Name)) {
 		t.Errorf("the upgrade changed the host of the application's Secret to %s", got)
+	}
+}
+
+// serves waits until the router has its pods, and both of its ports lead to their instances.
+func (r routed) serves(t *testing.T, c *mysqlv1.MySQLCluster) {
+	t.Helper()
+	hasRouters(t, c, mysqlv1.DefaultRouterReplicas, upgradeTimeout)
+	c = ready(t, c, upgradeTimeout)
+	r.reaches(t, naming.PortRouterWrites, c.Status.HA.Primary)
+	r.reaches(t, naming.PortRouterReads, replicas(c)...)
+}
+
+// outlastsUpgrade checks that the router keeps its pods, idle sessions of both ports and one that writes all the time.
+func (r routed) outlastsUpgrade(t *testing.T, c *mysqlv1.MySQLCluster, upgrade func()) {
+	t.Helper()
+	r.serves(t, c)
+	before, template := haproxyPods(t, c), routerTemplate(t, c)
+	if len(before) != int(mysqlv1.DefaultRouterReplicas) {
+		t.Fatalf("the previous release runs %d HAProxy pods, want %d", len(before), mysqlv1.DefaultRouterReplicas)
+	}
+	r.write(t, "CREATE TABLE t (id INT PRIMARY KEY, v VARCHAR(16))")
+	r.writesGoOnThrough(t, r.host, 1, func() {
+		r.keepsSessions(t, c, func() {
+			upgrade()
+			becomes(t, c, time.Minute, state{mysqlv1.ConditionUpToDate, metav1.ConditionFalse, mysqlv1.ReasonRestartPending})
+			awaitRouterReconcile(t, c)
+			r.serves(t, c)
+		})
+	})
+	// A pod that is being replaced keeps its sessions for a minute, so these alone would not show a replacement.
+	if after := haproxyPods(t, c); !slices.Equal(after, before) {
+		t.Fatalf("the upgrade replaced HAProxy pods: they were %v and are %v", before, after)
+	}
+	if diff := cmp.Diff(template, routerTemplate(t, c)); diff != "" {
+		t.Fatalf("the upgrade changed the router's pod template (-before +after):\n%s", diff)
+	}
+	if !hasRouterConfig(t, c) {
+		t.Fatal("the upgrade deleted HAProxy's ConfigMap")
 	}
 }
 

@@ -201,9 +201,8 @@ func routedSwitchover(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
 	r.reaches(t, naming.PortRouterReads, replicas(ready(t, c, time.Minute))...)
 }
 
-// sessionsMove checks sessions of both ports that never reconnect, beside a pool. The readers are on both replicas.
+// sessionsMove checks sessions that never reconnect, beside a pool.
 func sessionsMove(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
-	const proceed = "/tmp/switched-over"
 	c = ready(t, c, time.Minute)
 	r.reaches(t, naming.PortRouterReads, replicas(c)...)
 	clients, err := env.Requests(t.Context(), r.Container, "-host", r.host)
@@ -211,15 +210,30 @@ func sessionsMove(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
 	defer func() { must(t, clients.Stop(t.Context())) }()
 	_, err = clients.Settle(t.Context())
 	must(t, err)
+	r.keepsSessions(t, c, func() { lead(t, c, aReplica(c)) })
+	got, err := clients.Settle(t.Context())
+	must(t, err)
+	if t.Logf("the write gap is %s", got.Gap); len(got.Errors) > 0 {
+		t.Errorf("requests have failed: %v", got.Errors)
+	}
+}
+
+// keepsSessions checks that sessions of both ports, which are idle while during runs and never reconnect, keep their
+// state. There are enough readers to be on both of two replicas.
+func (r routed) keepsSessions(t *testing.T, c *mysqlv1.MySQLCluster, during func()) {
+	t.Helper()
+	proceed := fmt.Sprint("/tmp/proceed-", time.Now().UnixNano())
 	var sessions sync.WaitGroup
 	defer sessions.Wait()
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel() // otherwise a failure would wait for the sessions forever
 	ports := []int{naming.PortRouterWrites, naming.PortRouterReads, naming.PortRouterReads, naming.PortRouterReads}
 	for _, port := range ports {
 		sessions.Go(func() {
-			got, err := r.execute(t.Context(), "sh", "-c", `{ echo "SET @kept = 7, sql_mode = 'ANSI_QUOTES';"; `+
-				`for i in $(seq 1200); do [ -e "$3" ] || sleep 0.1; done; echo 'SELECT @kept, @@sql_mode, @@read_only;'; } | `+routerClient,
+			got, err := r.execute(ctx, "sh", "-c", `{ echo "SET @kept = 7, sql_mode = 'ANSI_QUOTES';"; `+
+				`until [ -e "$3" ]; do sleep 0.5; done; echo 'SELECT @kept, @@sql_mode, @@read_only;'; } | `+routerClient,
 				r.host, strconv.Itoa(port), r.sslMode, proceed)
-			if want := fmt.Sprint("7\tANSI_QUOTES\t", port-naming.PortRouterWrites); err != nil || got != want {
+			if want := fmt.Sprint("7\tANSI_QUOTES\t", port-naming.PortRouterWrites); ctx.Err() == nil && (err != nil || got != want) {
 				t.Errorf("a session of port %d answers %q (%v), want %q", port, got, err, want)
 			}
 		})
@@ -234,14 +248,15 @@ func sessionsMove(t *testing.T, c *mysqlv1.MySQLCluster, r routed) {
 		}
 		return nil
 	})
-	lead(t, c, aReplica(c))
-	_, err = r.execute(t.Context(), "touch", proceed)
+	during()
+	_, err := r.execute(t.Context(), "touch", proceed)
 	must(t, err)
-	got, err := clients.Settle(t.Context())
-	must(t, err)
-	if t.Logf("the write gap is %s", got.Gap); len(got.Errors) > 0 {
-		t.Errorf("requests have failed: %v", got.Errors)
-	}
+	deadline := time.AfterFunc(time.Minute, func() {
+		t.Error("a session has not answered within a minute")
+		cancel()
+	})
+	defer deadline.Stop()
+	sessions.Wait()
 }
 
 func addedRouterMovesSessions(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
