@@ -32,7 +32,7 @@ test-plain-shapes: $(TOOL_gotestsum)
 .PHONY: test-relay
 test-relay: $(TOOL_gotestsum) ## Run mysql_client_test and the files of test-plain through the relay, and move 300 generated sessions.
 	$(export_suite); $(default_mysql_bin); \
-	$(call gotest,relay,.,-tags e2e -count=1 -timeout 40m -exec $(ROOT)/hack/loopback-only ./internal/mysql/relay -seeds 300)
+	$(call gotest,relay,.,-tags e2e -count=1 -timeout 40m -exec $(ROOT)/hack/loopback-only $(if $(TESTS),-run '$(TESTS)') ./internal/mysql/relay -seeds 300)
 
 .PHONY: select-plain
 select-plain: ## Select the files of MySQL's test suite that test-plain runs.

@@ -99,6 +99,10 @@ test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run only the tests that use a
 # install_series installs every series, and makes the newest the default of the tests.
 install_series = for series in 8.0 8.4 9.7; do $(call mysql_bin,KEELSON_MYSQL_BIN,'$$series'); done
 
+.PHONY: mysql-series
+mysql-series: needs-micromamba
+	$(install_series)
+
 .PHONY: test-way-back
 test-way-back: needs-micromamba $(TOOL_gotestsum) ## Replicate from each MySQL series to the previous one (needs micromamba).
 	$(install_series); $(call gotest,way-back,.,-count=1 -run '^TestGeneratedSchemasReach' ./internal/instance/instancetest)
@@ -156,13 +160,14 @@ SEEDS ?= 100000
 SEED ?= 0
 
 .PHONY: simulate
-simulate: ## Run SEEDS=100000 simulated fault scenarios against the planner.
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/cluster/planner/plannertest -seeds $(SEEDS) -seed $(SEED)
-	go test -count=1 -timeout 0 -v -run '^TestSimulation' ./internal/follow/site -seeds $$(($(SEEDS) / 100 + 1))
+simulate simulate-lifecycle test-large-store: TEST_FORMAT = standard-verbose
+simulate: $(TOOL_gotestsum) ## Run SEEDS=100000 simulated fault scenarios against the planner.
+	$(call gotest,simulate,.,-count=1 -timeout 0 -run '^TestSimulation$$' ./internal/cluster/planner/plannertest -seeds $(SEEDS) -seed $(SEED))
+	$(call gotest,simulate-sites,.,-count=1 -timeout 0 -run '^TestSimulation' ./internal/follow/site -seeds $$(($(SEEDS) / 100 + 1)))
 
 .PHONY: simulate-lifecycle
-simulate-lifecycle: ## Run SEEDS=100000 simulated scenarios of overlapping operations.
-	go test -count=1 -timeout 0 -v -run '^TestSimulation$$' ./internal/cluster/operation/lifecycletest -seeds $(SEEDS) -seed $(SEED)
+simulate-lifecycle: $(TOOL_gotestsum) ## Run SEEDS=100000 simulated scenarios of overlapping operations.
+	$(call gotest,$@,.,-count=1 -timeout 0 -run '^TestSimulation$$' ./internal/cluster/operation/lifecycletest -seeds $(SEEDS) -seed $(SEED))
 
 # In the planner files that decide elections and the in-sync set, a test must detect every mutated condition. A mutation
 # that changes nothing means that the condition is redundant.
@@ -200,6 +205,6 @@ fuzz: ## Run every fuzz target for FUZZTIME.
 	done
 
 .PHONY: test-large-store
-test-large-store: ## Count requests and memory on a generated store of 30 days and 2 TB backups; test-unit uses a hundredth.
-	go test -p 1 -count=1 -timeout 60m -v -run '^Test(LargeStore|CompactionLeavesFewObjects)' \
-		./internal/backup/archive ./internal/backup/engine ./internal/backup/repository -args -full-size
+test-large-store: $(TOOL_gotestsum) ## Count requests and memory on a generated store of 30 days and 2 TB backups; test-unit uses a hundredth.
+	$(call gotest,large-store,.,-p 1 -count=1 -timeout 60m -run '^Test(LargeStore|CompactionLeavesFewObjects)' \
+		./internal/backup/archive ./internal/backup/engine ./internal/backup/repository -args -full-size)

@@ -136,7 +136,7 @@ func cleanCommit(ctx context.Context) (string, error) {
 
 // purge removes the development clusters of all checks, because a killed check leaves its own behind.
 func purge(ctx context.Context) error {
-	for _, name := range []string{"release", "release-west", "olm"} {
+	for _, name := range []string{"release", "release-west", "olm", "strict"} {
 		if out, err := makeCommand(ctx, "cluster-down", "PURGE=1", "DEVCLUSTER_NAME="+name).CombinedOutput(); err != nil {
 			return fmt.Errorf("remove the development cluster %s: %w\n%s", name, err, out)
 		}

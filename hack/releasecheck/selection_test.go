@@ -125,6 +125,26 @@ func TestEveryTestRunsInCIOrAtFullDepth(t *testing.T) {
 	}
 }
 
+// A target can run tests of CI with other servers or at a larger size, which the list of tests does not show.
+func TestEveryTestTargetRunsAtFullDepthOrElsewhere(t *testing.T) {
+	t.Chdir("../..")
+	covered := strings.Fields(
+		"test test-unit test-modules test-imports test-mysql test-publish test-oldest-kubernetes " + // .ci/run
+			"test-race test-kind fuzz " + // workflows
+			"e2e e2e-heavy e2e-apiserver") // only tests of the groups
+	for _, c := range checksOf(t, "full") {
+		covered = append(covered, c.arguments...)
+	}
+	documented := regexp.MustCompile(`(?m)^((?:test|e2e|soak|simulate|mutate|fuzz)[a-z0-9-]*):.* ## `)
+	for _, name := range list(t, "make/*.mk") {
+		for _, match := range documented.FindAllStringSubmatch(read(t, name), -1) {
+			if !slices.Contains(covered, match[1]) {
+				t.Errorf("nothing runs %s of %s: add it to [full] in %s", match[1], name, checksFile)
+			}
+		}
+	}
+}
+
 func TestChecksHaveDistinctNamesAndExistingTargets(t *testing.T) {
 	t.Chdir("../..")
 	var makefiles strings.Builder
@@ -159,7 +179,7 @@ func TestSelectedTestsExistAndAreNotRunByCI(t *testing.T) {
 			name, part, _ := strings.Cut(string(s), "/")
 			// Every end-to-end group can run the tests of the others.
 			i := slices.IndexFunc(tests, func(test sourceTest) bool {
-				return test.name == name && (test.target == c.arguments[0] ||
+				return test.name == name && (slices.Contains(c.arguments, test.target) ||
 					strings.HasPrefix(test.target, "e2e-") && test.target != "e2e-core" && strings.HasPrefix(c.arguments[0], "e2e-"))
 			})
 			if i < 0 {
