@@ -248,6 +248,9 @@ BACKUP_SECONDS ?= 10
 BACKUP_TRANSACTIONS ?= 100000
 # BACKUP_PAIRS is the number of pairs of latency runs, one with the archiver and one without.
 BACKUP_PAIRS ?= 20
+# BACKUP_ONLY=1 measures only physical backups. BACKUP_BASELINE is another release's manager binary to compare with.
+BACKUP_ONLY ?=
+BACKUP_BASELINE ?=
 # SNAPSHOT_MIB lists the sizes for bench-snapshot.
 SNAPSHOT_MIB ?= $(BACKUP_MIB)
 
@@ -258,10 +261,10 @@ bench-backup: $(TOOL_versitygw) ## Measure backup, restore and replay against my
 		{ echo 'bench-backup needs sysbench and zstd; on Debian, run: apt-get install sysbench zstd' >&2; exit 1; }
 	$(GO_BUILD) -o bin/ ./cmd/manager
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	go test -tags bench -count=1 -timeout 0 -v -run '^TestBackupBenchmark' ./internal/instance/instancetest \
+	go test -tags bench -count=1 -timeout 0 -v -run '^Test$(if $(BACKUP_ONLY),Physical)BackupBenchmark' ./internal/instance/instancetest \
 		-backup.manager '$(CURDIR)/bin/manager' -backup.mib '$(BACKUP_MIB)' -backup.seconds '$(BACKUP_SECONDS)' -backup.pairs '$(BACKUP_PAIRS)' \
-		-backup.transactions '$(BACKUP_TRANSACTIONS)'
-	$(MAKE) --no-print-directory bench-snapshot
+		-backup.transactions '$(BACKUP_TRANSACTIONS)' -backup.baseline '$(BACKUP_BASELINE)'
+	$(if $(BACKUP_ONLY),,$(MAKE) --no-print-directory bench-snapshot)
 
 IMPORT_MIB ?= 1024
 

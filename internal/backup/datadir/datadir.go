@@ -46,7 +46,7 @@ func walk(directory string, visit func(name string, info fs.FileInfo) error) err
 	})
 }
 
-// Size returns the number of bytes in the files that Pack would store. The server may be running.
+// Size returns the number of bytes in the files that an Archive would hold. The server may be running.
 func Size(directory string) (int64, error) {
 	for {
 		var size int64
@@ -61,35 +61,6 @@ func Size(directory string) (int64, error) {
 		}
 		// A running server has renamed a redo log file during the walk.
 	}
-}
-
-// Pack writes a data directory as a tar stream.
-func Pack(directory string, to io.Writer) error {
-	archive, buffer := tar.NewWriter(to), make([]byte, copyBuffer)
-	err := walk(directory, func(name string, info fs.FileInfo) error {
-		header := &tar.Header{Name: name, Mode: 0o640, Size: info.Size(), ModTime: info.ModTime(), Typeflag: tar.TypeReg}
-		if info.IsDir() {
-			header.Name, header.Mode, header.Size, header.Typeflag = name+"/", 0o750, 0, tar.TypeDir
-		} else if !info.Mode().IsRegular() {
-			return fmt.Errorf("%s is not a regular file", name)
-		}
-		if err := archive.WriteHeader(header); err != nil || info.IsDir() {
-			return err
-		}
-		file, err := os.OpenInRoot(directory, name)
-		if err != nil {
-			return err
-		}
-		_, err = io.CopyBuffer(archive, io.LimitReader(file, info.Size()), buffer)
-		return errors.Join(err, file.Close())
-	})
-	if err == nil {
-		err = archive.Close()
-	}
-	if err != nil {
-		return fmt.Errorf("pack the data directory: %w", err)
-	}
-	return nil
 }
 
 // Unpack creates a data directory from a tar stream. No entry can be written outside it.

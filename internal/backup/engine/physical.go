@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/backup/datadir"
+	"github.com/keelson-dev/mysql-operator/internal/backup/overlap"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
@@ -26,30 +27,40 @@ const (
 	cloneProgressInterval = 500 * time.Millisecond
 	// cloneStallTimeout is the least time for which a clone may make no progress.
 	cloneStallTimeout = 10 * time.Minute
+	// overlapMemory must be free for an upload beside the clone: 256 MiB for the task, and the buffers of the recipient.
+	overlapMemory = 384 << 20
 )
 
-// physical clones a donor, starts the copy to check it and read its GTID set, and uploads the stopped copy.
+// physical clones a donor, starts the copy to check it and read its GTID set, and uploads the stopped copy. What is
+// unlikely to change is uploaded meanwhile (ADR 0110).
 func (b clusterBackup) physical(ctx context.Context, manifest *plan.Manifest) error {
 	directory := filepath.Join(b.Task.WorkDir, "data")
-	if err := b.clone(ctx, directory, manifest); err != nil {
+	upload := overlap.New(b.upload, directory, b.Log)
+	defer upload.Stop()
+	if err := b.clone(ctx, directory, upload, manifest); err != nil {
 		return err
+	}
+	if b.container().MemoryLimit() > 0 {
+		upload.Stop() // the donor has approved the limit for a server that starts alone
 	}
 	b.begin(task.StageChecking, 0)
 	if err := b.checkCopy(ctx, directory, manifest); err != nil {
 		return err
 	}
-	size, err := datadir.Size(directory)
+	archive, err := datadir.NewArchive(directory, upload.Stop())
 	if err != nil {
 		return err
 	}
-	b.begin(task.StageUploading, size)
-	return b.uploadStream(ctx, b.upload, manifest, func(_ context.Context, to io.Writer) error {
-		return datadir.Pack(directory, to)
-	})
+	b.begin(task.StageUploading, archive.Size())
+	return pipe(ctx, func(_ context.Context, to io.Writer) error { return archive.WriteHead(to) },
+		func(ctx context.Context, head io.Reader) (err error) {
+			manifest.Parts, manifest.DataSize, err = upload.Finish(ctx, head, archive.Sections(), progressWriter{b.Report})
+			return err
+		})
 }
 
 // clone starts the recipient before it leases the donor, so that the donor's applier is stopped only for the copy.
-func (b clusterBackup) clone(ctx context.Context, directory string, manifest *plan.Manifest) error {
+func (b clusterBackup) clone(ctx context.Context, directory string, upload *overlap.Upload, manifest *plan.Manifest) error {
 	credentials, err := source.ReadCredentials(b.Task.Cluster.CredentialsDir)
 	if err != nil {
 		return err
@@ -60,12 +71,16 @@ func (b clusterBackup) clone(ctx context.Context, directory string, manifest *pl
 	if err != nil {
 		return err
 	}
+	if limit := b.container().MemoryLimit(); limit == 0 || limit-b.container().MemoryInUse() >= overlapMemory {
+		upload.Start(ctx)
+	}
 	err = b.withDonor(ctx, b.container().MemoryLimit(), func(ctx context.Context, d donor) error {
 		if err := d.describe(ctx, manifest); err != nil {
 			return err
 		}
 		b.begin(task.StageCloning, 0)
 		defer datadir.StartWriteback(b.Task.WorkDir)()
+		defer upload.Watch(ctx, d.db, b.Report)()
 		return b.receive(ctx, recipient, directory, mysql.Donor{
 			Host: d.Host, Port: d.MySQLPort, User: naming.AccountBackup, Password: credentials.BackupPassword,
 			Settings: d.lease.Settings,

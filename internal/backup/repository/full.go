@@ -24,6 +24,22 @@ func (r *Repository) WhenFull(makeRoom MakeRoom) *Repository {
 	return &changed
 }
 
+// withoutMakingRoom undoes WhenFull.
+func (r *Repository) withoutMakingRoom() *Repository {
+	changed := *r
+	if full, ok := r.store.(*fullStore); ok {
+		changed.store = full.Store
+	}
+	return &changed
+}
+
+// countStored tells makeRoom about bytes that were written without making room.
+func (r *Repository) countStored(size int64) {
+	if full, ok := r.store.(*fullStore); ok {
+		full.stored.Add(size)
+	}
+}
+
 type fullStore struct {
 	objectstore.Store
 

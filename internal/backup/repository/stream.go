@@ -6,11 +6,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"iter"
-	"path"
 	"runtime"
 
 	"github.com/klauspost/compress/zstd"
@@ -21,8 +19,8 @@ import (
 )
 
 const (
-	// PartSize is the length of the stream in each part. Every part is a complete zstd frame and one request, so parts
-	// are compressed in parallel and retried alone, and a killed upload leaves no multipart upload open.
+	// PartSize is the most of the stream that a part holds. Every part is a complete zstd frame and one request, so
+	// parts are compressed in parallel and retried alone, and a killed upload leaves no multipart upload open.
 	PartSize = 8 << 20
 	// maxWorkers bounds the parts in flight, and with them the memory of a backup or restore.
 	maxWorkers = 6
@@ -60,104 +58,6 @@ func newPool() chan *buffers {
 		pool <- &buffers{}
 	}
 	return pool
-}
-
-// Write cuts a stream into parts and stores each in every copy. It returns the length of the stream, and the parts for
-// the manifest. Those of a large backup are stored in pages instead.
-func (u *Upload) Write(ctx context.Context, stream io.Reader) ([]plan.Part, int64, error) {
-	encoder, err := newEncoder(min(runtime.GOMAXPROCS(0), maxWorkers))
-	if err != nil {
-		return nil, 0, err
-	}
-	w := &partWriter{Upload: u, stream: stream, encoder: encoder, pool: newPool(), more: true}
-	for w.more {
-		parts, err := w.writePage(ctx)
-		if err != nil || len(parts) == 0 || !w.more && len(u.pages) == 0 && len(parts) <= u.inlineParts {
-			return parts, w.size, err
-		}
-		if err := u.putPage(ctx, parts); err != nil {
-			return nil, 0, err
-		}
-	}
-	return nil, w.size, nil
-}
-
-// partWriter is the state of Write.
-type partWriter struct {
-	*Upload
-
-	stream  io.Reader
-	encoder *zstd.Encoder
-	pool    chan *buffers
-	// size is the length of the stream so far, and more is false at its end.
-	size int64
-	more bool
-}
-
-// writePage stores the parts of one page, or those up to the end of the stream.
-func (w *partWriter) writePage(ctx context.Context) (_ []plan.Part, err error) {
-	group, ctx := errgroup.WithContext(ctx)
-	var pending []*plan.Part
-	for w.more && len(pending) < w.pageParts && ctx.Err() == nil {
-		b := <-w.pool
-		if w.more, err = b.fill(w.stream); err != nil || len(b.plain) == 0 {
-			break
-		}
-		name := fmt.Sprintf("%08d%s", w.size/PartSize, w.copies[0].keys.suffix())
-		w.size += int64(len(b.plain))
-		part := &plan.Part{Key: path.Join(w.directory, name)}
-		pending = append(pending, part)
-		group.Go(func() error {
-			defer func() { w.pool <- b }()
-			return w.putPart(ctx, w.encoder, b, part)
-		})
-	}
-	interrupted := context.Cause(ctx)
-	if failed := group.Wait(); failed != nil || err != nil || interrupted != nil {
-		return nil, cmp.Or(failed, err, interrupted)
-	}
-	parts := make([]plan.Part, len(pending))
-	for i, part := range pending {
-		parts[i] = *part
-	}
-	return parts, nil
-}
-
-// fill reads the next part. It does not use io.ReadFull, which reports a short last part and a source that failed
-// with io.ErrUnexpectedEOF in the same way.
-func (b *buffers) fill(stream io.Reader) (more bool, err error) {
-	if b.plain == nil {
-		b.plain = make([]byte, 0, PartSize)
-	}
-	for b.plain = b.plain[:0]; len(b.plain) < PartSize; {
-		n, err := stream.Read(b.plain[len(b.plain):PartSize])
-		b.plain = b.plain[:len(b.plain)+n]
-		if err == io.EOF { // a wrapped EOF is a failure of the source, not its end
-			return false, nil
-		}
-		if err != nil {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
-func (u *Upload) putPart(ctx context.Context, encoder *zstd.Encoder, b *buffers, part *plan.Part) error {
-	b.compressed = encoder.EncodeAll(b.plain, b.compressed[:0])
-	stored := b.compressed
-	if keys := u.copies[0].keys; keys.Recipient() != "" {
-		b.stored.Reset()
-		out, err := keys.encrypt(&b.stored)
-		if err != nil {
-			return err
-		}
-		_, err = out.Write(stored)
-		if err := errors.Join(err, out.Close()); err != nil {
-			return fmt.Errorf("encrypt %s: %w", part.Key, err)
-		}
-		stored = b.stored.Bytes()
-	}
-	return u.putVerifiable(ctx, part, stored)
 }
 
 // Read writes the stream of a backup. Each part is verified before any of it is written.

@@ -31,6 +31,8 @@ type Upload struct {
 	// directory is unique to the attempt, so that an earlier attempt that still runs cannot overwrite a part.
 	directory string
 	pages     []plan.Page
+	// undeleted is why early parts that the backup does not use are still stored. They are deleted with the backup.
+	undeleted error
 
 	inlineParts, pageParts int
 }
@@ -78,7 +80,7 @@ func (u *Upload) Commit(ctx context.Context, manifest plan.Manifest) (plan.Manif
 
 // Close deletes the parts of this and earlier attempts that no manifest names. Call it after success and after failure.
 func (u *Upload) Close(ctx context.Context) error {
-	var errs []error
+	errs := []error{u.undeleted}
 	for _, repo := range u.copies {
 		errs = append(errs, repo.deleteUnnamed(ctx, u.timeline, u.id))
 	}

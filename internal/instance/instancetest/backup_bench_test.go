@@ -31,7 +31,7 @@ import (
 
 var (
 	benchManager  = flag.String("backup.manager", "", "path of the manager binary")
-	benchBaseline = flag.String("backup.baseline", "", "path of another release's manager binary, for the logical backup")
+	benchBaseline = flag.String("backup.baseline", "", "path of another release's manager binary, to compare backups with")
 	benchSizes    = flag.String("backup.mib", "", "sizes of the sysbench data in MiB, separated by spaces")
 	benchSeconds  = flag.Int("backup.seconds", 0, "duration of each sysbench run")
 	benchReplayed = flag.Int("backup.transactions", 100000, "number of transactions to replay")
@@ -65,10 +65,18 @@ type backupFigures struct {
 
 // TestBackupBenchmark is run by `make bench-backup`. It fails if data is wrong, never because a target is missed.
 func TestBackupBenchmark(t *testing.T) {
+	var results []backupFigures
+	forEachSize(t, func(t *testing.T, mib int) { t.Helper(); results = append(results, measureBackups(t, mib)) })
+	if len(results) > 0 {
+		_, _ = fmt.Fprint(os.Stdout, backupTable(results))
+	}
+}
+
+func forEachSize(t *testing.T, measure func(t *testing.T, mib int)) {
+	t.Helper()
 	if *benchManager == "" || *benchSizes == "" || *benchSeconds < 1 {
 		t.Fatal("run this with make bench-backup, and set BACKUP_MIB and BACKUP_SECONDS to positive numbers")
 	}
-	var results []backupFigures
 	for size := range strings.FieldsSeq(*benchSizes) {
 		mib, err := strconv.Atoi(size)
 		if err != nil || mib < 1 {
@@ -76,11 +84,8 @@ func TestBackupBenchmark(t *testing.T) {
 		}
 		// A world is a parallel test. The outer test waits for it, so that two sizes never run together.
 		t.Run(size+"MiB", func(t *testing.T) {
-			t.Run("measure", func(t *testing.T) { results = append(results, measureBackups(t, mib)) })
+			t.Run("measure", func(t *testing.T) { measure(t, mib) })
 		})
-	}
-	if len(results) > 0 {
-		_, _ = fmt.Fprint(os.Stdout, backupTable(results))
 	}
 }
 
@@ -99,7 +104,7 @@ func backupTable(results []backupFigures) string {
 	table.WriteString("|---|" + strings.Repeat("--:|", len(results)) + "---|\n")
 	row("Physical backup", "", "%.1f s", func(r f) float64 { return r.backup })
 	row("`mysqldump \\| zstd -1`", "", "%.1f s", func(r f) float64 { return r.dump })
-	row("Backup speedup", "at least 1, from 1 GiB", "%.2f", func(r f) float64 { return r.dump / r.backup })
+	row("Backup speedup", "at least 1.5, from 1 GiB", "%.2f", func(r f) float64 { return r.dump / r.backup })
 	row("Restore until verified", "", "%.1f s", func(r f) float64 { return r.verified })
 	row("Restore until the instance runs", "", "%.1f s", func(r f) float64 { return r.restore })
 	row("Reload of the dump", "", "%.1f s", func(r f) float64 { return r.reload })
@@ -167,15 +172,19 @@ func measureBackups(t *testing.T, mib int) backupFigures {
 	return b.backupFigures
 }
 
-// sysbench runs a command on the primary.
-func (b *backupBench) sysbench(workload, command string, options ...string) string {
-	b.w.t.Helper()
+// sysbenchCommand returns a command for the primary.
+func (b *backupBench) sysbenchCommand(workload, command string, options ...string) *exec.Cmd {
 	args := slices.Concat([]string{
 		workload, "--db-driver=mysql", "--mysql-socket=" + b.w.instances[benchPrimary].setup.Paths.Socket(),
 		"--mysql-user=" + benchUser, "--mysql-password=" + benchUser, "--mysql-db=" + database,
 		"--threads=4", "--rand-type=uniform", "--percentile=99",
 	}, options, []string{command})
-	out, err := exec.CommandContext(b.w.t.Context(), "sysbench", args...).CombinedOutput()
+	return exec.CommandContext(b.w.t.Context(), "sysbench", args...)
+}
+
+func (b *backupBench) sysbench(workload, command string, options ...string) string {
+	b.w.t.Helper()
+	out, err := b.sysbenchCommand(workload, command, options...).CombinedOutput()
 	if err != nil || strings.Contains(string(out), "FATAL") { // prepare exits with 0 after an error
 		b.w.t.Fatalf("sysbench %s %s: %v\n%s", workload, command, err, out)
 	}
@@ -315,14 +324,19 @@ func (b *backupBench) pipeline(socket, password, script string, args ...string) 
 	return time.Since(began).Seconds()
 }
 
+// timeBackup takes a physical backup.
+func (b *backupBench) timeBackup(id, donor string) (seconds, peakMiB float64) {
+	t := b.base
+	t.Kind, t.Backup = task.KindBackup, &task.Backup{ID: id, Method: plan.Physical, Donors: []string{donor}}
+	backup := b.w.startTask(t)
+	stored := backup.wait().Backup.Size
+	b.w.t.Logf("backup %s stored %d MiB; %s", id, stored>>20, regexp.MustCompile(`"earlyParts[^}]*`).Find(backup.log.Bytes()))
+	return backup.ended.Sub(backup.began).Seconds(), backup.peakMiB()
+}
+
 // measureBackup backs up the replica in both ways, and returns the file of the dump.
 func (b *backupBench) measureBackup() string {
-	t := b.base
-	t.Kind, t.Backup = task.KindBackup, &task.Backup{ID: benchSnapshot, Method: plan.Physical, Donors: []string{benchReplica}}
-	backup := b.w.startTask(t)
-	backup.wait()
-	b.backup, b.backupPeak = backup.ended.Sub(backup.began).Seconds(), backup.peakMiB()
-
+	b.backup, b.backupPeak = b.timeBackup(benchSnapshot, benchReplica)
 	file := filepath.Join(b.w.dir, "dump.zst")
 	b.dump = b.pipeline(b.w.instances[benchReplica].setup.Paths.Socket(), b.w.secrets[naming.KeyManagerPassword],
 		`mysqldump "${login[@]}" --single-transaction --set-gtid-purged=OFF --databases "$1" | zstd -1 > "$2"`, database, file)
