@@ -134,8 +134,9 @@ func (o overlapping) donorChanges() {
 	defer stop()
 	var writer sync.WaitGroup
 	var failure error
+	// An in-place rebuild can make the donor abort the clone with "Innodb Clone Corrupt Page".
 	step := func(i int) error {
-		return errors.Join(app.try("UPDATE hot SET n = n + 1 WHERE id % 50 = 0"), app.try("ALTER TABLE hot FORCE"),
+		return errors.Join(app.try("UPDATE hot SET n = n + 1 WHERE id % 50 = 0"), app.try("ALTER TABLE hot FORCE, ALGORITHM = COPY"),
 			app.try(fmt.Sprintf("CREATE TABLE new_%d (id INT PRIMARY KEY)", i)), app.try(fmt.Sprintf("DROP TABLE IF EXISTS new_%d", i-1)))
 	}
 	got := o.backUp("written", task.StageCloning, func() {
