@@ -62,7 +62,7 @@ func (a *Archive) linkSections(separate []string) error {
 			continue
 		}
 		padding := make([]byte, -info.Size()&(tarBlock-1))
-		s := section{directory: a.directory, name: name, size: info.Size(), end: append(padding, next...)}
+		s := section{directory: a.directory, name: name, size: info.Size(), end: slices.Concat(padding, next)}
 		a.sections[i] = io.NewSectionReader(s, 0, s.size+int64(len(s.end)))
 		var header bytes.Buffer
 		if err := writeHeader(tar.NewWriter(&header), name, info); err != nil {

@@ -71,7 +71,7 @@ func newMAC() (cipher.AEAD, error) {
 }
 
 func (e *Early) fingerprint(content []byte) fingerprint {
-	return fingerprint(e.mac.Seal(nil, make([]byte, e.mac.NonceSize()), nil, content))
+	return fingerprint(e.mac.Seal(nil, make([]byte, e.mac.NonceSize()), nil, content)) //nolint:gosec // see the type
 }
 
 // Early returns a writer for the upload, which replaces Write.

@@ -58,10 +58,14 @@ func TestEarlyPartsAreKeptOnlyIfTheyEqualTheFinalStream(t *testing.T) {
 		want           []string
 	}{
 		"no failure": {want: kept},
-		"no deletions": {operation: "delete", key: "-early", failure: denied,
-			want: slices.Concat(kept, []string{"s00000000-00000001-early", "s00000001-00000000-early", "s00000002-00000000-early"})},
-		"a full store": {operation: "put", key: "s00000002-00000000-early", failure: objectstore.ErrFull,
-			want: slices.Concat(final, []string{"00000000", "s00000000-00000000", "s00000000-00000002"})},
+		"no deletions": {
+			operation: "delete", key: "-early", failure: denied,
+			want: slices.Concat(kept, []string{"s00000000-00000001-early", "s00000001-00000000-early", "s00000002-00000000-early"}),
+		},
+		"a full store": {
+			operation: "put", key: "s00000002-00000000-early", failure: objectstore.ErrFull,
+			want: slices.Concat(final, []string{"00000000", "s00000000-00000000", "s00000000-00000002"}),
+		},
 	} {
 		t.Run(name, func(t *testing.T) {
 			ctx, site := t.Context(), largestore.NewSite(t, newKeys(t), began)
