@@ -209,6 +209,10 @@ bench-catch-up: export LOAD_TOOLKIT = 1
 bench-catch-up: ## Measure a failover to slow replicas with and without flow control, against Group Replication (CATCH_UP_ROWS=…).
 	$(call on_cluster,RUNS=1 go test -tags bench -count=1 -timeout 0 -v -run "^TestCatchUp$$/($(CATCH_UP_ROWS))" ./test/bench $(CATCH_UP_FLAGS))
 
+.PHONY: bench-full-speed
+bench-full-speed: ## Measure the throughput and a failover under sysbench at full speed, for three bounds (RUNS=…); needs sysbench.
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFullSpeed$$" ./test/bench)
+
 .PHONY: bench-switchover
 bench-switchover: ## Measure the write gap and the steps of a switchover (RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestSwitchover$$" ./test/bench)

@@ -51,6 +51,13 @@ type testbed struct {
 	calibrations map[string]calibration
 }
 
+func newTestbed(t *testing.T, ns string, s administered) *testbed {
+	t.Helper()
+	client, err := env.Run(t.Context(), env.Application(ns, "client-of-"+s.secret(), s.secret()))
+	must(t, err)
+	return &testbed{s, client, map[string]calibration{}}
+}
+
 // onDemand returns a function that creates a testbed when the first row needs it. Each has its own namespace, because
 // the objects of the schema change have fixed names.
 func onDemand(t *testing.T, create func(t *testing.T, ns string) administered) func(*testing.T) *testbed {
@@ -59,10 +66,7 @@ func onDemand(t *testing.T, create func(t *testing.T, ns string) administered) f
 	var b *testbed
 	return func(t *testing.T) *testbed {
 		if b == nil {
-			s := create(t, ns)
-			client, err := env.Run(t.Context(), env.Application(ns, "client-of-"+s.secret(), s.secret()))
-			must(t, err)
-			b = &testbed{s, client, map[string]calibration{}}
+			b = newTestbed(t, ns, create(t, ns))
 		}
 		return b
 	}
@@ -88,7 +92,7 @@ func TestCatchUp(t *testing.T) {
 		bound        time.Duration
 	}{
 		{"bound of 2 s", "gap under 4 s at 80%", ours, catchUpBound},
-		{"no bound", "", ours, 0},
+		{"bound of 10 min", "", ours, framework.LongestCatchUp},
 		{"Group Replication", "", peer, 0}, // last, so that its servers take no CPU from the others
 	} {
 		for n, load := range pressures {
@@ -111,7 +115,7 @@ func TestCatchUp(t *testing.T) {
 	fmt.Print(cost)
 }
 
-// setBound sets or, with 0, removes the bound of a MySQLCluster. Group Replication keeps its default flow control.
+// setBound sets the bound of a MySQLCluster, or its default with 0. Group Replication keeps its default flow control.
 func (b *testbed) setBound(t *testing.T, bound time.Duration) {
 	t.Helper()
 	if k, ours := b.administered.(keelson); ours {
@@ -166,7 +170,7 @@ func (b *testbed) calibrated(t *testing.T, load pressure, heavy framework.Heavy)
 // overload runs a load against slowed replicas, kills the primary, and returns the columns of the result.
 func (b *testbed) overload(t *testing.T, load pressure, bound time.Duration) string {
 	t.Helper()
-	b.setBound(t, 0)
+	b.setBound(t, framework.LongestCatchUp)
 	heavy := b.prepare(t, load)
 	rates, ready := b.calibrated(t, load, heavy), always
 	var jobs *rebuilds
@@ -216,7 +220,7 @@ func (b *testbed) costOfBound(t *testing.T) string {
 	t.Helper()
 	const writers, length = "16", 10 * time.Second
 	rates, delays, ratios := map[time.Duration][]float64{}, map[time.Duration]time.Duration{}, []float64(nil)
-	order := []time.Duration{0, catchUpBound}
+	order := []time.Duration{framework.LongestCatchUp, catchUpBound}
 	for pair := range *catchUpPairs {
 		for _, bound := range order {
 			b.setBound(t, bound)
@@ -230,14 +234,14 @@ func (b *testbed) costOfBound(t *testing.T) string {
 			rates[bound] = append(rates[bound], report.PerSecond)
 		}
 		slices.Reverse(order)
-		ratios = append(ratios, 100*rates[catchUpBound][pair]/rates[0][pair])
+		ratios = append(ratios, 100*rates[catchUpBound][pair]/rates[framework.LongestCatchUp][pair])
 	}
 	table := fmt.Sprintf("%s\n| | commits per second, median | lowest | highest | largest delay |\n|---|---|---|---|---|\n",
 		title(t, fmt.Sprintf("Replicas that keep up with %s clients, %d pairs of %s", writers, len(ratios), length)))
 	for _, row := range []struct {
 		name  string
 		bound time.Duration
-	}{{"bound of 2 s", catchUpBound}, {"no bound", 0}} {
+	}{{"bound of 2 s", catchUpBound}, {"bound of 10 min", framework.LongestCatchUp}} {
 		all := rates[row.bound]
 		table += fmt.Sprintf("| %s | %.0f | %.0f | %.0f | %d ms |\n", row.name, ledger.Percentile(all, 50), slices.Min(all), slices.Max(all), delays[row.bound].Milliseconds())
 	}

@@ -85,14 +85,14 @@ func slowReplicasDelayCommits(t *testing.T, c *mysqlv1.MySQLCluster, a app) {
 	primary, verifyNoElection := c.Status.HA.Primary, expectNoElection(t, c)
 	bound := func(to time.Duration) error { return env.BoundCatchUp(context.WithoutCancel(t.Context()), c, to) }
 	removeBound := once(t, func() error { return bound(0) })
-	must(t, bound(catchUpBound))
 	a.report(t, func(*framework.Load) {
 		speedUp := slowReplicas(t, c, applierDelay)
-		awaitCommitDelay(t, c, primary, someDelay)
+		awaitCommitDelay(t, c, primary, someDelay) // by default
+		must(t, bound(catchUpBound))
 		awaitCatchUpTime(t, c, 3*catchUpBound) // without the delay, it would grow by a second each second
 		becomes(t, c, time.Minute, state{mysqlv1.ConditionCatchUpBounded, metav1.ConditionTrue, mysqlv1.ReasonWithinBound})
 
-		must(t, bound(0))
+		must(t, bound(framework.LongestCatchUp))
 		awaitCommitDelay(t, c, primary, noDelay)
 
 		must(t, bound(catchUpBound))

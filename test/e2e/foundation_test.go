@@ -54,7 +54,7 @@ func TestCoreThreeInstances(t *testing.T) {
 	t.Run("a reconcile of a steady cluster writes nothing, and an operator restart restarts nothing", func(t *testing.T) {
 		operatorRestartChangesNothing(t, now)
 	})
-	t.Run("commits are delayed while the replicas are slow and the catch-up time is bounded", func(t *testing.T) { slowReplicasDelayCommits(t, now, a) })
+	t.Run("commits are delayed while the replicas are slow", func(t *testing.T) { slowReplicasDelayCommits(t, now, a) })
 	t.Run("a replica with another row is found and repaired", func(t *testing.T) { differenceIsRepaired(t, read(t, c)) })
 	t.Run("a killed mysqld of a replica restarts automatically", func(t *testing.T) { replicaKilled(t, now, a) })
 	t.Run("a killed primary is replaced, and no acknowledged write is lost", func(t *testing.T) { primaryKilled(t, now, a) })

@@ -18,6 +18,9 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 )
 
+// LongestCatchUp is the highest bound. No commit is delayed until the replicas are a quarter of it behind.
+const LongestCatchUp = 10 * time.Minute
+
 // SlowApplier returns a statement that makes a replica wait before each group of commits, as a slow disk does. The
 // replica still receives and acknowledges at full speed. A delay of 0 or a restart of mysqld undoes it.
 func SlowApplier(delay time.Duration) string {
@@ -38,7 +41,9 @@ func (k *Kubernetes) BoundCatchUp(ctx context.Context, c *mysqlv1.MySQLCluster, 
 	if err := k.Patch(ctx, after, client.MergeFrom(before)); err != nil {
 		return fmt.Errorf("change spec.failover.maxCatchUpTime: %w", err)
 	}
-	isBounded := func(c metav1.Condition) bool { return c.Type == string(mysqlv1.ConditionCatchUpBounded) }
+	isBounded := func(c metav1.Condition) bool {
+		return c.Type == string(mysqlv1.ConditionCatchUpBounded) && (bound == 0 || c.ObservedGeneration >= after.Generation)
+	}
 	return Poll(ctx, time.Minute, func() error {
 		now, err := k.Read(ctx, c)
 		if err == nil && slices.ContainsFunc(now.Status.Conditions, isBounded) != (bound > 0) {

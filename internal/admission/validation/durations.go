@@ -19,7 +19,7 @@ func validateDurations(s *mysqlv1.MySQLClusterSpec, path *field.Path) field.Erro
 		validateDuration(s.Replication.MaxLag, time.Second, 24*time.Hour, path.Child("replication", "maxLag"), messageMaxLag),
 		validateDuration(s.Replication.VerifyInterval, 0, 365*24*time.Hour, path.Child("replication", "verifyInterval"), messageVerifyInterval),
 		validateDuration(s.Failover.Delay, 0, time.Hour, path.Child("failover", "delay"), messageFailoverDelay),
-		validateDuration(s.Failover.MaxCatchUpTime, 2*time.Second, 10*time.Minute, path.Child("failover", "maxCatchUpTime"), messageMaxCatchUpTime),
+		validateDuration(s.Failover.MaxCatchUpTime, leastCatchUpTime, 10*time.Minute, path.Child("failover", "maxCatchUpTime"), messageMaxCatchUpTime),
 		validateDuration(s.Switchover.Timeout, time.Second, 10*time.Minute, path.Child("switchover", "timeout"), messageSwitchoverTimeout),
 	)
 }

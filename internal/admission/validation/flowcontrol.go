@@ -27,6 +27,19 @@ func ValidateFlowControl(s *mysqlv1.MySQLClusterSpec) field.ErrorList {
 	return errs
 }
 
+// DefaultCatchUpTime returns the bound of a cluster without spec.failover.maxCatchUpTime, or 0 if it has none. A larger
+// backlog would make every switchover fail.
+func DefaultCatchUpTime(s *mysqlv1.MySQLClusterSpec) time.Duration {
+	if replicasOf(s) == 1 || SetsCommitDelay(s) {
+		return 0
+	}
+	return max(switchoverTimeout(s), leastCatchUpTime)
+}
+
+func switchoverTimeout(s *mysqlv1.MySQLClusterSpec) time.Duration {
+	return ptr.Deref(s.Switchover.Timeout, metav1.Duration{Duration: defaultSwitchoverTimeout}).Duration
+}
+
 // SetsCommitDelay reports whether the user controls the variables that flow control would use.
 func SetsCommitDelay(s *mysqlv1.MySQLClusterSpec) bool { return len(commitDelayEntries(s)) > 0 }
 
@@ -40,6 +53,8 @@ func commitDelayEntries(s *mysqlv1.MySQLClusterSpec) []mycnf.Entry {
 const (
 	// These are the defaults of spec.switchover.timeout and spec.replication.maxLag.
 	defaultSwitchoverTimeout, defaultMaxLag = 5 * time.Second, 10 * time.Second
+	// leastCatchUpTime is the lowest bound that flow control can hold (ADR 0084).
+	leastCatchUpTime = 2 * time.Second
 	// routedSwitchoverTimeout is the least spec.switchover.timeout that applies with a router.
 	routedSwitchoverTimeout = 2 * time.Second
 
@@ -52,7 +67,7 @@ const (
 )
 
 func flowControlWarnings(s *mysqlv1.MySQLClusterSpec) (warnings []string) {
-	timeout := ptr.Deref(s.Switchover.Timeout, metav1.Duration{Duration: defaultSwitchoverTimeout}).Duration
+	timeout := switchoverTimeout(s)
 	if s.Router != nil && timeout < routedSwitchoverTimeout {
 		timeout, warnings = routedSwitchoverTimeout, []string{warningRoutedTimeout}
 	}

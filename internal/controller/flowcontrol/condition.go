@@ -25,14 +25,6 @@ const (
 	toleratedFactor = 2
 )
 
-// boundOf returns the bound of the spec, or 0.
-func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
-	if cluster.Spec.Failover.MaxCatchUpTime == nil || len(validation.ValidateFlowControl(&cluster.Spec)) > 0 {
-		return 0
-	}
-	return cluster.Spec.Failover.MaxCatchUpTime.Duration
-}
-
 // conditionOf returns CatchUpBounded for the instances' current snapshots. Its message has no figures, which would
 // cause a status write at each check.
 func conditionOf(cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) kube.Condition {

@@ -32,6 +32,9 @@ const (
 	concurrency = 4
 	// checkInterval is the time between two checks of a cluster. A check reads only the operator's memory.
 	checkInterval = 2 * time.Second
+	// deliveryInterval replaces it while there is no condition to report and every instance has its bound. A recreated pod
+	// starts without one, but that usually changes the in-sync set, which also causes a check.
+	deliveryInterval = 30 * time.Second
 )
 
 // BoundSetter delivers the bound to an instance. instances.Pool implements it.
@@ -58,8 +61,7 @@ func (r *Reconciler) SetupWithManager(mgr ctrl.Manager) error {
 	return leader.Complete(mgr, b, options, r)
 }
 
-// Reconcile checks one cluster. Without the field, it continues until every running pod has confirmed that it has no
-// bound.
+// Reconcile checks one cluster.
 func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.Result, error) {
 	cluster := &mysqlv1.MySQLCluster{}
 	if err := r.Client.Get(ctx, request.NamespacedName, cluster); err != nil {
@@ -74,8 +76,8 @@ func (r *Reconciler) Reconcile(ctx context.Context, request ctrl.Request) (ctrl.
 	if err := r.report(ctx, cluster, reports); err != nil {
 		// The queue's backoff would grow to minutes, and delay the delivery to a new pod.
 		ctrl.LoggerFrom(ctx).Error(err, "Failed to report whether the catch-up time is bounded")
-	} else if cluster.Spec.Failover.MaxCatchUpTime == nil && wantedBound(cluster) == 0 && complete && delivered {
-		return ctrl.Result{}, nil
+	} else if cluster.Spec.Failover.MaxCatchUpTime == nil && wantedBound(cluster) != updateBound && complete && delivered {
+		return ctrl.Result{RequeueAfter: kube.Jitter(deliveryInterval)}, nil
 	}
 	return ctrl.Result{RequeueAfter: kube.Jitter(checkInterval)}, nil
 }

@@ -97,7 +97,7 @@ func (f *fixture) patch(text string) {
 	f.must(f.api.Patch(f.Context(), f.cluster, client.RawPatch(types.MergePatchType, []byte(text))))
 }
 
-// reconcile checks the condition afterwards, and reports whether another reconcile is due.
+// reconcile checks the condition afterwards, and reports whether another reconcile is due soon.
 func (f *fixture) reconcile(reason mysqlv1.Reason, text string) (again bool) {
 	f.Helper()
 	key := client.ObjectKeyFromObject(f.cluster)
@@ -112,7 +112,7 @@ func (f *fixture) reconcile(reason mysqlv1.Reason, text string) (again bool) {
 	if got.Reason != string(reason) || !strings.Contains(got.Message, text) {
 		f.Fatalf("condition = %+v, want %s with %q", got, reason, text)
 	}
-	return result.RequeueAfter > 0
+	return result.RequeueAfter < deliveryInterval/2
 }
 
 func (f *fixture) wantBound(milliseconds int64) {
@@ -124,7 +124,7 @@ func (f *fixture) wantBound(milliseconds int64) {
 	}
 }
 
-func TestBoundReachesEveryMemberAndIsRemovedFromOneThatReturns(t *testing.T) {
+func TestBoundReachesEveryMemberAndOneThatReturns(t *testing.T) {
 	f := newFixture(t)
 	f.reconcile(mysqlv1.ReasonWithinBound, "within 2s")
 	f.wantBound(2000)
@@ -142,8 +142,27 @@ func TestBoundReachesEveryMemberAndIsRemovedFromOneThatReturns(t *testing.T) {
 	}
 	f.reports["db-2"] = away
 	f.reconcile("", "")
-	if f.wantBound(0); f.reconcile("", "") {
-		t.Error("the controller still polls a cluster without the field")
+	if f.wantBound(5000); f.reconcile("", "") {
+		t.Error("the controller still checks a cluster without the field often")
+	}
+}
+
+func TestDefaultBoundFollowsTheSwitchoverTimeout(t *testing.T) {
+	f := newFixture(t)
+	for _, step := range []struct {
+		spec         string
+		milliseconds int64
+	}{
+		{`{"failover": null}`, 5000},
+		{`{"switchover": {"timeout": "30s"}}`, 30000},
+		{`{"switchover": {"timeout": "1s"}}`, 2000},
+		{`{"mysql": {"config": {"binlog_group_commit_sync_delay": "0"}}}`, 0},
+		{`{"mysql": null}`, 2000},
+		{`{"replicas": 1}`, 0},
+	} {
+		f.patch(`{"spec": ` + step.spec + `}`)
+		f.reconcile("", "")
+		f.wantBound(step.milliseconds)
 	}
 }
 
@@ -219,18 +238,21 @@ func TestUpdateBoundsCatchUpOnlyWhileItAwaitsABacklog(t *testing.T) {
 		f.must(f.api.Status().Patch(t.Context(), f.cluster, client.RawPatch(types.MergePatchType, []byte(`{"status": {"rollout": {"waitingFor": "`+what+`"}}}`))))
 	}
 	f.patch(`{"spec": {"failover": null}}`)
-	for _, end := range []func(){
-		func() { awaits("Switchover") },
-		func() { f.patch(`{"spec": {"mysql": {"config": {"binlog_group_commit_sync_delay": "100"}}}}`) },
-		func() { f.patch(`{"metadata": {"annotations": {"mysql.keelson.dev/paused": "true"}}}`) },
+	for _, step := range []struct {
+		end          func()
+		milliseconds int64
+	}{
+		{func() { awaits("Switchover") }, 5000},
+		{func() { f.patch(`{"spec": {"mysql": {"config": {"binlog_group_commit_sync_delay": "100"}}}}`) }, 0},
+		{func() { f.patch(`{"metadata": {"annotations": {"mysql.keelson.dev/paused": "true"}}}`) }, 5000},
 	} {
 		f.patch(`{"spec": {"mysql": null}}`)
 		awaits("CatchUp")
 		f.reconcile("", "")
 		f.wantBound(updateBound.Milliseconds())
-		end()
+		step.end()
 		f.reconcile("", "")
-		f.wantBound(0)
+		f.wantBound(step.milliseconds)
 	}
 }
 

@@ -11,9 +11,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 )
 
-// updateBound applies while the switchover of a rolling update waits for a backlog, which never ends under writers that
-// outrun the replicas. It is just below the lowest maxCatchUpTime, so that a reported bound shows which one it is.
+// updateBound applies while the switchover of a rolling update waits for a backlog, which a higher bound would let writers
+// keep up. It is just below the lowest maxCatchUpTime, so that a reported bound shows which one it is.
 const updateBound = 1900 * time.Millisecond
+
+// boundOf returns the bound of the spec or its default, or 0 if there is none.
+func boundOf(cluster *mysqlv1.MySQLCluster) time.Duration {
+	switch {
+	case cluster.Spec.Failover.MaxCatchUpTime == nil:
+		return validation.DefaultCatchUpTime(&cluster.Spec)
+	case validation.SetsCommitDelay(&cluster.Spec):
+		return 0
+	}
+	return cluster.Spec.Failover.MaxCatchUpTime.Duration
+}
 
 // wantedBound returns the bound that the instances must enforce, or 0.
 func wantedBound(cluster *mysqlv1.MySQLCluster) time.Duration {
