@@ -205,7 +205,7 @@ func (m *liveImport) underLoad(t *testing.T, during func(*framework.Load)) {
 		m.reaches(t, mysqlv1.ReasonImportCompleted)
 		awaitValue(t, m.source.DB, "SELECT @@read_only", "1")
 	})
-	if len(got.Tenures) < 2 || got.Tenures[0].Server != m.source.Value(t, "SELECT @@server_uuid") {
+	if len(got.Tenures) < 2 || got.Tenures[0].Server != m.source.Value(t, "SELECT CRC32(@@server_uuid)") {
 		t.Fatalf("the writes did not move from the source to the cluster: %+v", got.Tenures)
 	}
 	t.Logf("write gap of the cutover: %s; longest of the import: %d ms", got.Tenures[1].First.Sub(got.Tenures[0].Last), got.GapMilliseconds)

@@ -7,6 +7,7 @@ import (
 	"database/sql"
 	"database/sql/driver"
 	"errors"
+	"strconv"
 	"time"
 
 	"github.com/go-sql-driver/mysql"
@@ -62,20 +63,21 @@ func (w *client) session(ctx context.Context, db *sql.DB, l *ledger.Ledger) erro
 	}
 	// A failed session must not be reused, because it may still be waiting for an acknowledgement.
 	defer func() { _ = conn.Raw(func(any) error { return driver.ErrBadConn }); _ = conn.Close() }()
-	by := ledger.Entry{Session: w.next + 1} // the first write number identifies the session
-	if err := conn.QueryRowContext(ctx, `SELECT @@server_uuid`).Scan(&by.Server); err != nil {
-		return err
-	}
+	var by ledger.Entry
 	for ctx.Err() == nil {
 		w.next++
 		begin := time.Now()
-		if err := w.insert(context.WithoutCancel(ctx), conn); err != nil {
+		server, err := w.insert(context.WithoutCancel(ctx), conn)
+		if err != nil {
 			if _, refused := errors.AsType[*mysql.MySQLError](err); !refused {
 				l.RecordUnknown()
 			}
 			return err
 		}
 		now := time.Now()
+		if server != by.Server { // the router moves a session to another server, where it counts as a new one
+			by = ledger.Entry{Server: server, Session: w.next}
+		}
 		l.Acknowledge(ledger.Entry{ID: w.next, Server: by.Server, Session: by.Session, At: now, Took: now.Sub(begin)})
 		if err := w.change(context.WithoutCancel(ctx), conn, l, by); err != nil {
 			return err
@@ -114,23 +116,37 @@ func (w *client) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 	return nil
 }
 
-// insert commits the rows of one write in one transaction.
-func (w *client) insert(ctx context.Context, conn *sql.Conn) error {
+// serverNumber identifies a server. It is a number, so that the reply to an INSERT can carry it.
+const serverNumber = `CRC32(@@server_uuid)`
+
+// insert commits the rows of one write in one transaction, and returns the server that did so.
+func (w *client) insert(ctx context.Context, conn *sql.Conn) (server string, _ error) {
 	// On MySQL 5.7, the column copy has no default.
-	statement, rows := `INSERT INTO `+w.table+` (id, part, parts, copy) VALUES (?, ?, ?, UUID_SHORT())`, w.rows()
+	statement := `INSERT INTO ` + w.table + ` (id, part, parts, copy) VALUES (?, ?, ? + 0 * LAST_INSERT_ID(` + serverNumber + `), UUID_SHORT())`
+	rows := w.rows()
 	if rows == 1 {
-		_, err := conn.ExecContext(ctx, statement, w.next, 1, 1)
-		return err
+		return serverOf(conn.ExecContext(ctx, statement, w.next, 1, 1))
 	}
 	tx, err := conn.BeginTx(ctx, nil)
 	if err != nil {
-		return err
+		return "", err
 	}
 	defer func() { _ = tx.Rollback() }() // no-op after a commit
 	for part := range rows {
-		if _, err := tx.ExecContext(ctx, statement, w.next, part+1, rows); err != nil {
-			return err
+		if server, err = serverOf(tx.ExecContext(ctx, statement, w.next, part+1, rows)); err != nil {
+			return "", err
 		}
 	}
-	return tx.Commit()
+	return server, tx.Commit()
+}
+
+func serverOf(insert sql.Result, err error) (string, error) {
+	if err != nil {
+		return "", err
+	}
+	number, err := insert.LastInsertId()
+	if err == nil && number == 0 {
+		err = errors.New("the reply does not identify its server")
+	}
+	return strconv.FormatInt(number, 10), err
 }

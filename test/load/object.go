@@ -77,6 +77,10 @@ func (o *object) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 	if err == nil {
 		o.exists = !o.exists
 		by.At = time.Now()
+		var now string
+		if conn.QueryRowContext(ctx, `SELECT `+serverNumber).Scan(&now) == nil && now != by.Server {
+			by.Server = "" // the router has moved the session, before or after the statement
+		}
 		l.AcknowledgeChange(by)
 		return nil
 	}
@@ -105,7 +109,7 @@ func finish(ctx context.Context, hosts []*sql.DB, l *ledger.Ledger, all []*clien
 	}
 	defer func() { _ = conn.Close() }() // all writes are done
 	var by ledger.Entry
-	if err := conn.QueryRowContext(ctx, `SELECT @@server_uuid`).Scan(&by.Server); err != nil {
+	if err := conn.QueryRowContext(ctx, `SELECT `+serverNumber).Scan(&by.Server); err != nil {
 		return err
 	}
 	for _, w := range all {

@@ -13,7 +13,7 @@ import (
 // Entry is one write that was acknowledged.
 type Entry struct {
 	ID      int64
-	Server  string // server_uuid of the acknowledging server
+	Server  string // identifies the acknowledging server; empty if that is unknown
 	Session int64  // identifies the session
 	At      time.Time
 	Took    time.Duration // from sending it to its acknowledgement
@@ -134,6 +134,7 @@ func (l *Ledger) Report(found Found, marks ...time.Time) Report {
 	r.MedianMicroseconds, r.P99Microseconds = Percentile(took, 50).Microseconds(), Percentile(took, 99).Microseconds()
 	// DDL is also acknowledged only by a primary.
 	all := slices.SortedStableFunc(slices.Values(slices.Concat(l.entries, l.changes)), inTime)
+	all = slices.DeleteFunc(all, func(e Entry) bool { return e.Server == "" })
 	sessions := tenures(all, func(e Entry) any { return e.Session })
 	for n, a := range sessions {
 		for _, b := range sessions[:n] {
@@ -181,7 +182,7 @@ func Percentile[T cmp.Ordered](values []T, p int) T {
 
 // Tenure is the time from the first to the last write that a server acknowledged.
 type Tenure struct {
-	Server string    `json:"server"` // server_uuid
+	Server string    `json:"server"` // the CRC32 of server_uuid
 	First  time.Time `json:"first"`
 	Last   time.Time `json:"last"`
 }

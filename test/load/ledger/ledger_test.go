@@ -37,6 +37,16 @@ func TestReportShowsGapsLossesAndOverlap(t *testing.T) {
 	}
 }
 
+func TestChangeOfAnUnknownServerIsNoOverlap(t *testing.T) {
+	var l Ledger
+	l.Acknowledge(Entry{Server: "a", Session: 1, At: time.UnixMilli(0)})
+	l.AcknowledgeChange(Entry{Session: 2, At: time.UnixMilli(10)})
+	l.Acknowledge(Entry{Server: "a", Session: 1, At: time.UnixMilli(20)})
+	if got := l.Report(Found{}); got.Changes != 1 || got.Servers != 1 || got.OverlapMilliseconds != 0 {
+		t.Errorf("%+v, want one change, one server and no overlap", got)
+	}
+}
+
 // A new primary does not overlap with the previous one, even if that one becomes primary again later.
 func TestReportDetectsConcurrentWriters(t *testing.T) {
 	type written struct {
