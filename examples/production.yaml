@@ -15,7 +15,7 @@ spec:
     requests: {cpu: "2", memory: 8Gi}
     limits: {memory: 8Gi}
   failover:
-    maxCatchUpTime: 5s             # slows writers if the replicas cannot keep up
+    maxCatchUpTime: 5s             # the condition CatchUpBounded tells whether it holds
   placement:
     requireSeparateNodes: true
     topologySpread:

@@ -210,8 +210,8 @@ bench-catch-up: ## Measure a failover to slow replicas with and without flow con
 	$(call on_cluster,RUNS=1 go test -tags bench -count=1 -timeout 0 -v -run "^TestCatchUp$$/($(CATCH_UP_ROWS))" ./test/bench $(CATCH_UP_FLAGS))
 
 .PHONY: bench-full-speed
-bench-full-speed: ## Measure the throughput and a failover under sysbench at full speed, for three bounds (RUNS=…); needs sysbench.
-	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFullSpeed$$" ./test/bench)
+bench-full-speed: ## Measure the throughput and a failover under sysbench at full speed, for three bounds (RUNS=…, TESTS=…); needs sysbench.
+	$(call on_cluster,RUNS=$(RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFullSpeed$$/($(TESTS))" ./test/bench)
 
 .PHONY: bench-switchover
 bench-switchover: ## Measure the write gap and the steps of a switchover (RUNS=…).

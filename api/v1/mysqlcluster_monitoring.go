@@ -17,7 +17,8 @@ type MonitoringSpec struct {
 	// +optional
 	Labels map[string]string `json:"labels,omitempty"`
 
-	// disabledAlerts lists alerts to omit from the cluster's PrometheusRule, by name. docs/monitoring.md lists the alerts.
+	// disabledAlerts lists alerts to omit from the cluster's PrometheusRule, by name.
+	// docs/reference/alerts.md lists the alerts.
 	// +kubebuilder:validation:MaxItems=64
 	// +kubebuilder:validation:items:MinLength=1
 	// +kubebuilder:validation:items:MaxLength=64

@@ -6,10 +6,12 @@ package bench
 
 import (
 	"fmt"
+	"maps"
 	"strings"
 	"testing"
 	"time"
 
+	corev1 "k8s.io/api/core/v1"
 	"k8s.io/apimachinery/pkg/api/resource"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
@@ -20,9 +22,17 @@ import (
 // TestFullSpeed prints the throughput and the write gap of a failover under sysbench's oltp_update_index, on replicas
 // that are not slowed. It fails if an acknowledged write is lost, but never because of a timing.
 func TestFullSpeed(t *testing.T) {
+	t.Run("shared CPUs", func(t *testing.T) { atFullSpeed(t, nil) })
+	// With equal limits, a replica cannot use more CPU than the primary, as on nodes of one size.
+	t.Run("equal limits", func(t *testing.T) { atFullSpeed(t, corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}) })
+}
+
+func atFullSpeed(t *testing.T, limits corev1.ResourceList) {
+	t.Helper()
 	const rows = 100000
 	k := keelson{cluster(t, namespace(t), "ours", 3, func(s *mysqlv1.MySQLClusterSpec) {
 		withOneGiB(s)
+		maps.Copy(s.Resources.Limits, limits)
 		s.Storage.Size, s.TLS.Required = resource.MustParse("10Gi"), new(false)
 	})}
 	b := newTestbed(t, k.Namespace, k)
