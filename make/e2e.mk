@@ -196,17 +196,16 @@ bench-failover: ## Measure the write gap of a failover, against Group Replicatio
 	$(call on_cluster,RUNS=$(RUNS) PEER_RUNS=$(PEER_RUNS) go test -tags bench -count=1 -timeout 0 -v -run "^TestFailover$$/($(FAULTS))" ./test/bench)
 
 # CATCH_UP_SECONDS is how long the load of bench-catch-up runs before the primary is killed, and CATCH_UP_WAIT the longest
-# write gap that it measures. CATCH_UP_PAIRS is the number of pairs of runs, one with the bound and one without.
+# write gap that it measures.
 CATCH_UP_SECONDS ?= 300
 CATCH_UP_WAIT ?= 2m
-CATCH_UP_PAIRS ?= 10
-# CATCH_UP_ROWS selects rows by name: CATCH_UP_ROWS="hot rows, bound|keep up".
+# CATCH_UP_ROWS selects rows by name: CATCH_UP_ROWS="hot rows, bound of 2".
 CATCH_UP_ROWS ?=
-CATCH_UP_FLAGS = -catch-up.time $(CATCH_UP_SECONDS)s -catch-up.wait $(CATCH_UP_WAIT) -catch-up.pairs $(CATCH_UP_PAIRS)
+CATCH_UP_FLAGS = -catch-up.time $(CATCH_UP_SECONDS)s -catch-up.wait $(CATCH_UP_WAIT)
 
 .PHONY: bench-catch-up
 bench-catch-up: export LOAD_TOOLKIT = 1
-bench-catch-up: ## Measure a failover to slow replicas with and without flow control, against Group Replication (CATCH_UP_ROWS=…).
+bench-catch-up: ## Measure a failover to slow replicas with a low and a high bound, against Group Replication (CATCH_UP_ROWS=…).
 	$(call on_cluster,RUNS=1 go test -tags bench -count=1 -timeout 0 -v -run "^TestCatchUp$$/($(CATCH_UP_ROWS))" ./test/bench $(CATCH_UP_FLAGS))
 
 .PHONY: bench-full-speed

@@ -8,7 +8,6 @@ import (
 	"context"
 	"flag"
 	"fmt"
-	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -22,9 +21,8 @@ import (
 )
 
 var (
-	catchUpTime  = flag.Duration("catch-up.time", 5*time.Minute, "how long the load runs before the primary is killed")
-	catchUpWait  = flag.Duration("catch-up.wait", 2*time.Minute, "the longest write gap that is measured")
-	catchUpPairs = flag.Int("catch-up.pairs", 10, "the number of pairs of runs that measure the cost of the bound")
+	catchUpTime = flag.Duration("catch-up.time", 5*time.Minute, "how long the load runs before the primary is killed")
+	catchUpWait = flag.Duration("catch-up.wait", 2*time.Minute, "the longest write gap that is measured")
 )
 
 const catchUpBound = 2 * time.Second
@@ -72,9 +70,8 @@ func onDemand(t *testing.T, create func(t *testing.T, ns string) administered) f
 	}
 }
 
-// TestCatchUp prints the throughput and the write gap of a failover when the replicas apply half of the offered load,
-// and what the bound costs while they keep up. It fails if an acknowledged write is lost, but never because of a
-// timing.
+// TestCatchUp prints the throughput and the write gap of a failover when the replicas apply half of the offered load.
+// It fails if an acknowledged write is lost, but never because of a timing.
 func TestCatchUp(t *testing.T) {
 	ours := onDemand(t, func(t *testing.T, ns string) administered {
 		return keelson{cluster(t, ns, "ours", 3, func(s *mysqlv1.MySQLClusterSpec) {
@@ -83,8 +80,6 @@ func TestCatchUp(t *testing.T) {
 		})}
 	})
 	peer := onDemand(t, func(t *testing.T, ns string) administered { return groupReplication(t, ns) })
-	var cost string
-	t.Run("replicas keep up", func(t *testing.T) { cost = ours(t).costOfBound(t) })
 	rows := make([][]string, len(pressures))
 	for _, variant := range []struct {
 		name, target string
@@ -112,7 +107,6 @@ func TestCatchUp(t *testing.T) {
 			"estimate before the kill | unapplied before the kill | write gap | writes resumed on | acknowledged | lost | target |")
 		fmt.Println("|" + strings.Repeat("---|", 15) + "\n" + strings.Join(all, "\n"))
 	}
-	fmt.Print(cost)
 }
 
 // setBound sets the bound of a MySQLCluster, or its default with 0. Group Replication keeps its default flow control.
@@ -212,52 +206,4 @@ func (b *testbed) overload(t *testing.T, load pressure, bound time.Duration) str
 	}
 	return fmt.Sprintf("%.0f | %.0f | %.0f | %.0f%% | %s | %d | %s | %s | %d | %d", rates.offered, rates.sustained, got.committed,
 		100*got.committed/rates.sustained, estimates, got.unapplied, gap, successor, report.Acknowledged, report.Missing)
-}
-
-// costOfBound compares short runs with and without the bound on replicas that are not slowed, and returns a table. The
-// order within the pairs alternates, so that a drift of the machine's speed favours neither.
-func (b *testbed) costOfBound(t *testing.T) string {
-	t.Helper()
-	const writers, length = "16", 10 * time.Second
-	rates, delays, ratios := map[time.Duration][]float64{}, map[time.Duration]time.Duration{}, []float64(nil)
-	order := []time.Duration{framework.LongestCatchUp, catchUpBound}
-	for pair := range *catchUpPairs {
-		for _, bound := range order {
-			b.setBound(t, bound)
-			servers := settled(t, b.administered)
-			load, err := env.Load(t.Context(), b.client, "-host", b.hosts(), "-rows-only", "-writers", writers, "-at-most", length.String())
-			must(t, err)
-			delays[bound] = max(delays[bound], servers.watch(t, length, always).mostDelay)
-			report, err := load.Wait(t.Context())
-			must(t, err)
-			must(t, report.Check())
-			rates[bound] = append(rates[bound], report.PerSecond)
-		}
-		slices.Reverse(order)
-		ratios = append(ratios, 100*rates[catchUpBound][pair]/rates[framework.LongestCatchUp][pair])
-	}
-	table := fmt.Sprintf("%s\n| | commits per second, median | lowest | highest | largest delay |\n|---|---|---|---|---|\n",
-		title(t, fmt.Sprintf("Replicas that keep up with %s clients, %d pairs of %s", writers, len(ratios), length)))
-	for _, row := range []struct {
-		name  string
-		bound time.Duration
-	}{{"bound of 2 s", catchUpBound}, {"bound of 10 min", framework.LongestCatchUp}} {
-		all := rates[row.bound]
-		table += fmt.Sprintf("| %s | %.0f | %.0f | %.0f | %d ms |\n", row.name, ledger.Percentile(all, 50), slices.Min(all), slices.Max(all), delays[row.bound].Milliseconds())
-	}
-	mean, standardError := meanOf(ratios)
-	return table + fmt.Sprintf("\nThroughput with the bound, relative to that without (target: at least 98%%): mean %.1f%%, standard error %.1f, pairs from %.1f%% to %.1f%%\n",
-		mean, standardError, slices.Min(ratios), slices.Max(ratios))
-}
-
-// meanOf returns the mean and its standard error, which is NaN for a single value.
-func meanOf(values []float64) (mean, standardError float64) {
-	n, squares := float64(len(values)), 0.0
-	for _, v := range values {
-		mean += v / n
-	}
-	for _, v := range values {
-		squares += (v - mean) * (v - mean)
-	}
-	return mean, math.Sqrt(squares / (n - 1) / n)
 }
