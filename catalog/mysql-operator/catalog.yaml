@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:3efa3e7db717f2662ffba4882b8933dbbcf465b8b4d670a4589d3c1bc47c2715
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4553ec5306c8fc0f9c6d47c43baedd54403db484a1d6c6cbfa3ddccb3bb8becd
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:3efa3e7db717f2662ffba4882b8933dbbcf465b8b4d670a4589d3c1bc47c2715
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4553ec5306c8fc0f9c6d47c43baedd54403db484a1d6c6cbfa3ddccb3bb8becd
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

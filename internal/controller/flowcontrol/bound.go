@@ -11,8 +11,8 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
 )
 
-// updateBound applies while the switchover of a rolling update waits for a backlog, which a higher bound would let writers
-// keep up. It is just below the lowest maxCatchUpTime, so that a reported bound shows which one it is.
+// updateBound applies while the switchover of a rolling update waits for a backlog, which writers can maintain
+// under a higher bound. It is just below the lowest maxCatchUpTime, so that a reported bound shows which one it is.
 const updateBound = 1900 * time.Millisecond
 
 // boundOf returns the bound of the spec or its default, or 0 if there is none.

@@ -17,7 +17,8 @@ type MonitoringSpecApplyConfiguration struct {
 	// Prometheus. The prefix mysql.keelson.dev/ and the keys app.kubernetes.io/name, app.kubernetes.io/component and
 	// app.kubernetes.io/managed-by are reserved.
 	Labels map[string]string `json:"labels,omitempty"`
-	// disabledAlerts lists alerts to omit from the cluster's PrometheusRule, by name. docs/monitoring.md lists the alerts.
+	// disabledAlerts lists alerts to omit from the cluster's PrometheusRule, by name.
+	// docs/reference/alerts.md lists the alerts.
 	DisabledAlerts []string `json:"disabledAlerts,omitempty"`
 	// topQueries is how many of the costliest queries each instance exports as metrics, from 0 to 100. The default is 20.
 	// The metrics contain the text of each query without its literals; with 0 they contain no SQL text. A change is
