@@ -289,6 +289,23 @@ SIZE_MIB ?= 8192
 bench-size: ## Measure a backup, a lost volume, an update, a failover and a restore under the heavy workload (SIZE_MIB=8192).
 	$(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestSizeBenchmark$$" ./test/e2e -size.mib $(SIZE_MIB))
 
+# INTERFACES_ROWS selects rows by name: INTERFACES_ROWS="verify|MySQLUser". With INTERFACES_KEEP=true, the clusters are
+# hibernated afterwards, and the next run skips the steps of the setup that are done.
+INTERFACES_CLUSTERS ?= small large
+INTERFACES_TABLES ?= 20000
+INTERFACES_USERS ?= 200
+INTERFACES_BACKUPS ?= 500
+INTERFACES_ROWS ?=
+INTERFACES_KEEP ?= false
+# A volume of the default class shows the usage of this machine's disk. From 85%, use INTERFACES_CLASS=keelson-loop.
+INTERFACES_CLASS ?=
+INTERFACES_FLAGS = -interfaces.clusters "$(INTERFACES_CLUSTERS)" -interfaces.rows "$(INTERFACES_ROWS)" -interfaces.keep=$(INTERFACES_KEEP) \
+	-interfaces.tables $(INTERFACES_TABLES) -interfaces.users $(INTERFACES_USERS) -interfaces.backups $(INTERFACES_BACKUPS) -interfaces.class "$(INTERFACES_CLASS)"
+
+.PHONY: bench-interfaces
+bench-interfaces: ## Time each plugin command and operation on a small and a large cluster (INTERFACES_ROWS=…, INTERFACES_TABLES=20000).
+	$(default_mysql_bin); $(call on_cluster,go test -tags e2e -count=1 -timeout 0 -v -run "^TestInterfacesBenchmark$$" ./test/e2e $(INTERFACES_FLAGS))
+
 .PHONY: bench-snapshot
 bench-snapshot: ## Measure a snapshot backup against a physical one, on Kubernetes (SNAPSHOT_MIB=…, RUNS=…).
 	$(call on_cluster,RUNS=$(RUNS) BACKUP_MIB="$(SNAPSHOT_MIB)" go test -tags bench -count=1 -timeout 0 -v -run "^TestSnapshotBackup$$" ./test/bench)

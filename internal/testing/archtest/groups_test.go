@@ -11,7 +11,7 @@ import (
 
 // A test that is in no group would never run.
 func TestEachEndToEndTestIsInOneGroup(t *testing.T) {
-	prefixes := []string{"Soak", "LifecycleSoak", "OLM", "SitesBenchmark", "SizeBenchmark"} // these have their own targets
+	prefixes := []string{"Soak", "LifecycleSoak", "OLM", "SitesBenchmark", "SizeBenchmark", "InterfacesBenchmark"} // these have their own targets
 	for line := range strings.Lines(string(read(t, "test/e2e/groups.txt"))) {
 		if fields := strings.Fields(line); len(fields) > 0 && fields[0] != "#" {
 			prefixes = append(prefixes, fields[1:]...)
