@@ -80,6 +80,17 @@ func (c connector) Connect(ctx context.Context) (driver.Conn, error) {
 	return conn, nil
 }
 
+// Release ends the transaction and the locks of a session from OpenReader, and returns it to its pool, which saves a
+// login for each table. Of the session's settings, only lock_wait_timeout is reset. If that fails, it is discarded.
+func Release(ctx context.Context, conn *sql.Conn) {
+	ctx, cancel := context.WithTimeout(ctx, time.Second)
+	defer cancel()
+	if Exec(ctx, conn, "UNLOCK TABLES", "ROLLBACK", "SET lock_wait_timeout = 1") != nil {
+		Discard(conn)
+	}
+	_ = conn.Close() // it fails only after Discard
+}
+
 // Discard closes a session whose settings or locks must not return to the pool.
 func Discard(conn *sql.Conn) {
 	_ = conn.Raw(func(any) error { return driver.ErrBadConn }) // the pool closes it for this error

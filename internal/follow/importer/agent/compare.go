@@ -132,7 +132,9 @@ func (p *pass) readBoth(ctx context.Context, t check.Table, rows *scan, take sna
 		defer snapshot.Close()
 		if original, errSource = content.ReadRanges(ctx, snapshot.Reader(t), name, rows.conditions, p.progress.Add); errSource != nil {
 			stopAfter(original, errSource)
+			return
 		}
+		snapshot.Release(ctx)
 	})
 	if copied, err = p.readCopy(ctx, snapshot.Point, name, rows); err != nil {
 		stopAfter(copied, err)
@@ -142,7 +144,7 @@ func (p *pass) readBoth(ctx context.Context, t check.Table, rows *scan, take sna
 }
 
 // readCopy lets the paused feed reach a point, and begins a snapshot there. Opening the table keeps later DDL away.
-func (p *pass) readCopy(ctx context.Context, point outside.Point, name tables.Name, rows *scan) (t content.Table, _ error) {
+func (p *pass) readCopy(ctx context.Context, point outside.Point, name tables.Name, rows *scan) (t content.Table, err error) {
 	if _, err := p.repairer.Reach(ctx, point); err != nil {
 		return t, err
 	}
@@ -150,7 +152,12 @@ func (p *pass) readCopy(ctx context.Context, point outside.Point, name tables.Na
 	if err != nil {
 		return t, err
 	}
-	defer tables.Discard(conn)
+	defer func() {
+		if err == nil {
+			tables.Release(ctx, conn)
+		}
+		tables.Discard(conn)
+	}()
 	found, err := tables.Query(ctx, conn, `SELECT 1 FROM information_schema.TABLES
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND TABLE_TYPE = 'BASE TABLE'`, name.Database, name.Table)
 	if len(found) == 0 {

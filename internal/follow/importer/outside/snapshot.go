@@ -112,6 +112,14 @@ func (s *Snapshot) Close() {
 	tables.Discard(s.Locked)
 }
 
+// Release is Close for sessions that have not failed, and that no goroutine uses any more.
+func (s *Snapshot) Release(ctx context.Context) {
+	tables.Release(ctx, s.Locked)
+	for _, conn := range s.Sessions {
+		tables.Release(ctx, conn)
+	}
+}
+
 // BeginSnapshot starts a transaction that sees what is committed now. Its reads may wait for DDL.
 func BeginSnapshot(ctx context.Context, conn *sql.Conn) error {
 	return tables.Exec(ctx, conn, "SET lock_wait_timeout = 300", "SET SESSION TRANSACTION ISOLATION LEVEL REPEATABLE READ", startSnapshot)
@@ -135,6 +143,7 @@ func (s *Server) Snapshot(ctx context.Context, of []check.Table, lock Lock, sess
 		snapshot.Close()
 		return nil, explainTimeout(err, of, lock)
 	}
+	tables.Release(ctx, conns[0])
 	return snapshot, nil
 }
 

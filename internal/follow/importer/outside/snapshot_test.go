@@ -47,6 +47,31 @@ func TestSnapshotStopsWritersOnlyBriefly(t *testing.T) {
 			}
 		}
 	})
+	t.Run("released sessions are reused, and keep no locks or settings", func(t *testing.T) {
+		from.Exec(t, "CREATE DATABASE r; CREATE TABLE r.a (id INT); CREATE TABLE r.b (id INT) ENGINE = MyISAM")
+		both := []check.Table{{Database: "r", Name: "a", Engine: "InnoDB"}, {Database: "r", Name: "b", Engine: "MyISAM"}}
+		sessions := map[string]bool{}
+		for n := range 10 {
+			snapshot, err := s.Snapshot(t.Context(), both, Lock(n%3), 1)
+			must(t, err)
+			for _, table := range both {
+				row, err := tables.QueryRow(t.Context(), snapshot.Reader(table), "SELECT CONNECTION_ID(), COUNT(*) FROM "+table.String())
+				must(t, err)
+				if sessions[row[0]] = true; row[1] != fmt.Sprint(n) {
+					t.Errorf("snapshot %d shows %s rows in %s", n, row[1], table)
+				}
+			}
+			snapshot.Release(t.Context())
+			snapshot.Close()
+			from.Exec(t, "SET lock_wait_timeout = 1; LOCK TABLES r.a WRITE; LOCK TABLES r.b WRITE; UNLOCK TABLES")
+			from.Exec(t, "INSERT INTO r.a VALUES ()")
+			from.Exec(t, "INSERT INTO r.b VALUES ()")
+		}
+		patient := from.Value(t, "SELECT COUNT(*) FROM performance_schema.variables_by_thread WHERE VARIABLE_NAME = 'lock_wait_timeout' AND VARIABLE_VALUE = '300'")
+		if len(sessions) > 5 || patient != "0" {
+			t.Errorf("the snapshots used %d sessions, of which %s would wait long for a lock", len(sessions), patient)
+		}
+	})
 	t.Run("an attempt also ends on the server", func(t *testing.T) {
 		busy := listed[:10]
 		for _, table := range busy {
