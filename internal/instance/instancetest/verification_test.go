@@ -164,6 +164,7 @@ func TestVerification(t *testing.T) {
 	}{
 		{"a row that differs is found under any key", anyKeyIsDivided},
 		{"definitions and accounts are compared", definitionsAndAccounts},
+		{"small tables share their sessions", smallTablesShareSessions},
 		{"hot rows are not reported, and hide no difference", hotRows},
 		{"a column that depends on the session is reported unasked", sessionDependentColumn},
 		{"the results outlast a switchover to the wrong copy", wrongCopyIsPromoted},
@@ -254,6 +255,30 @@ func definitionsAndAccounts(v *verifier) {
 	stop()
 	v.script(v.ha.primary, "USE app; DROP TABLE IF EXISTS t, gone, extra; DROP VIEW w; DROP PROCEDURE IF EXISTS p; DROP EVENT e; DROP USER 'it''s'@'%'; DROP DATABASE IF EXISTS other")
 	v.forget("busy")
+}
+
+func smallTablesShareSessions(v *verifier) {
+	const count = 100
+	var names []string
+	script := "USE app;"
+	for n := range count {
+		names = append(names, fmt.Sprint("small", n))
+		script += fmt.Sprintf("CREATE TABLE small%d (id INT PRIMARY KEY); INSERT INTO small%[1]d VALUES (1);", n)
+	}
+	v.script(v.ha.primary, script)
+	v.plant("db-1", "UPDATE app.small50 SET id = 2")
+	v.plant("db-2", "DROP TABLE app.small51", "CREATE TABLE app.small51 (id INT PRIMARY KEY)")
+	connections := func() int {
+		n, err := strconv.Atoi(v.admin("db-1").query("SELECT VARIABLE_VALUE FROM performance_schema.global_status WHERE VARIABLE_NAME = 'Connections'"))
+		v.must(err)
+		return n
+	}
+	before := connections()
+	v.expect(v.verify("", ""), "db-1 table `app`.`small50`: other rows", "db-2 table `app`.`small51`: other rows")
+	if opened := connections() - before; opened > count/2 {
+		v.t.Errorf("comparing %d tables took %d connections", count, opened)
+	}
+	v.forget(names...)
 }
 
 func hotRows(v *verifier) {

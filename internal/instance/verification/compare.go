@@ -34,7 +34,7 @@ var (
 	errTooHot    = errors.New("it changes too often")
 )
 
-// comparison is one step on one object.
+// comparison is one step, on one object at a time.
 type comparison struct {
 	Pools
 
@@ -50,12 +50,15 @@ type comparison struct {
 
 // plan finds the spans that follow a position.
 func (c *comparison) plan(ctx context.Context, at position) (planned step, _ error) {
-	c.request, planned = request{Object: at.Object}, step{object: at.Object, ended: true}
+	c.request, c.rows, planned = request{Object: at.Object}, nil, step{object: at.Object, ended: true}
 	if at.Object.Kind != content.KindTable {
 		return planned, nil
 	}
 	err := c.own.yielding(ctx, at.Object.Name, func(ctx context.Context) error {
-		found, err := content.Find(ctx, c.own.Conn, at.Object)
+		if err := c.dictionary.Learn(ctx, c.own.Conn, at.Object); err != nil {
+			return err
+		}
+		found, err := c.dictionary.Find(ctx, c.own.Conn, at.Object)
 		if c.rows = found.Rows; err != nil || c.rows == nil {
 			return err
 		}

@@ -36,6 +36,13 @@ type reading struct {
 	Waited int64 `json:"waited,omitempty"`
 }
 
+func (out *reading) rows() (n int64) {
+	for _, sum := range out.Sums {
+		n += sum.Rows
+	}
+	return n
+}
+
 // part is a span, or a bucket of a table without a key, that has not been equal yet.
 type part struct {
 	span   tables.Span

@@ -12,16 +12,20 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/server"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/content"
 )
 
 // Pools return pools of other components, or nil, because all connections that are reserved for components are taken.
 type Pools struct {
 	// Reading is held for a step, Locking for a lock, and Guarding only for short statements.
 	Reading, Locking, Guarding func() *sql.DB
+
+	dictionary *content.Dictionary
 }
 
 // New returns the component and its service.
 func New(paths layout.Paths, pools Pools) component.Registration {
+	pools.dictionary = &content.Dictionary{}
 	s := &service{Pools: pools, paths: paths, store: store{paths: paths}, ordered: make(chan struct{}, 1), offers: make(chan offer)}
 	return component.Registration{Name: "verification", Component: s, Services: []server.Service{{
 		Desc: &wire.Verification_ServiceDesc, Impl: s,

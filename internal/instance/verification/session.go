@@ -55,6 +55,7 @@ type session struct {
 	// id is the session's connection ID, and thread its ID in the Performance Schema.
 	id, thread uint64
 	guard      *sql.DB
+	dictionary *content.Dictionary
 }
 
 const (
@@ -66,7 +67,7 @@ const (
 )
 
 func (p Pools) open(ctx context.Context, pool func() *sql.DB) (_ *session, err error) {
-	db, s := pool(), &session{guard: p.Guarding()}
+	db, s := pool(), &session{guard: p.Guarding(), dictionary: p.dictionary}
 	if db == nil || s.guard == nil {
 		return nil, unavailableError("its instance manager is starting")
 	}
@@ -156,11 +157,14 @@ func (s *session) read(ctx context.Context, r request, pinned func()) (out readi
 		return out, errBehind
 	}
 	out.Waited = int64(time.Since(began))
-	if _, err := s.ExecContext(ctx, `START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`); err != nil {
-		return out, err
-	}
 	err = s.yielding(ctx, r.Object.Name, func(ctx context.Context) error {
-		found, err := content.Find(ctx, s.Conn, r.Object)
+		if err := s.dictionary.Learn(ctx, s.Conn, r.Object); err != nil {
+			return fmt.Errorf("read the definition: %w", err)
+		}
+		if _, err := s.ExecContext(ctx, `START TRANSACTION WITH CONSISTENT SNAPSHOT, READ ONLY`); err != nil {
+			return err
+		}
+		found, err := s.dictionary.Find(ctx, s.Conn, r.Object)
 		if err != nil {
 			return fmt.Errorf("read the definition: %w", err)
 		}

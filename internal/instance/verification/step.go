@@ -44,6 +44,15 @@ func (l listing) covers(t *task, now time.Time) bool {
 	})
 }
 
+// advance moves a pass to the first object at or after its position, and reports whether there is one.
+func (l listing) advance(t *task) bool {
+	at, exists := slices.BinarySearchFunc(l.objects, t.At.Object, content.Key.Compare)
+	if !exists && at < len(l.objects) {
+		t.At = position{Object: l.objects[at]}
+	}
+	return at < len(l.objects)
+}
+
 // step takes the next step of a task, and charges its pace for the work.
 func (l *leader) step(ctx context.Context, t *task) {
 	stepping, cancel := context.WithCancel(ctx)
@@ -63,7 +72,20 @@ func (l *leader) step(ctx context.Context, t *task) {
 			l.noteAbsence(r, "the primary cannot be read: "+describe(err))
 		}
 	} else if err == nil && len(t.replicas) > 0 {
-		l.compare(stepping, c, t)
+		l.compareObjects(stepping, c, t)
+	}
+}
+
+// compareObjects goes on with the next objects of a pass while the step has time left. Opening the sessions takes
+// longer than comparing a small table.
+func (l *leader) compareObjects(ctx context.Context, c *comparison, t *task) {
+	began := time.Now()
+	sessions := l.connect(ctx, t)
+	c.waited = time.Since(began)
+	for len(sessions) > 0 && l.compare(ctx, c, t, sessions) && t.scope == (scope{}) && time.Since(began) < t.Pace.stepTime() {
+		if t.At = t.replicas[0].scan(t.scope).At; !l.listed.advance(t) {
+			return
+		}
 	}
 }
 
@@ -83,15 +105,12 @@ func (l *leader) locate(ctx context.Context, own *session, t *task) (err error) 
 		t.Total, err = estimateRows(ctx, own, `database_name`+content.UserSchemas)
 		t.Total += objectRows * int64(len(l.listed.objects))
 	}
-	switch at, exists := slices.BinarySearchFunc(l.listed.objects, t.At.Object, content.Key.Compare); {
-	case at == len(l.listed.objects):
+	if !l.listed.advance(t) {
 		for _, r := range t.replicas {
 			r.finishPass()
 			l.env.Log.Info("Finished a pass of the comparison", "replica", r.Name, "findings", len(r.Findings))
 		}
 		t.replicas, l.listed = nil, listing{}
-	case !exists:
-		t.At = position{Object: l.listed.objects[at]}
 	}
 	return err
 }
@@ -158,13 +177,10 @@ func (l *leader) connect(ctx context.Context, t *task) (sessions []reader) {
 	return sessions
 }
 
-func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
-	began := time.Now()
-	sessions := l.connect(ctx, t)
-	if c.waited = time.Since(began); len(sessions) == 0 {
-		return
-	}
-	worked := func() time.Duration { return time.Since(began) - c.waited }
+// compare reports whether an object has ended, and is equal on all replicas. Otherwise a session may be unusable.
+func (l *leader) compare(ctx context.Context, c *comparison, t *task, sessions []reader) bool {
+	began, waited := time.Now(), c.waited
+	worked := func() time.Duration { return time.Since(began) - (c.waited - waited) }
 	planned, err := c.plan(ctx, t.At)
 	var read round
 	if err == nil {
@@ -172,9 +188,8 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 	}
 	first := worked()
 	planned.total, planned.next.SpanRows = t.Total, resize(planned.next.SpanRows, first, t.Pace)
-	for _, sum := range read.own.Sums {
-		planned.rows += sum.Rows
-	}
+	planned.rows = read.own.rows()
+	equals := 0
 	for i, r := range t.replicas {
 		found, failure, limit := unsettled, err, worked()+3*first+retryTime
 		if err == nil && isOwnOfSite(r, planned.object) {
@@ -185,26 +200,35 @@ func (l *leader) compare(ctx context.Context, c *comparison, t *task) {
 		if r.Coarse = read.isCoarse(i); ctx.Err() == nil {
 			l.enter(r, t, planned, found, failure)
 		}
+		if found == equal && errors.Join(failure, read.theirs[i].err, ctx.Err()) == nil {
+			equals++
+		}
 	}
-	if err == nil && !c.exists {
-		l.noteMissing(t)
+	if err == nil {
+		l.noteMissing(c, t)
 	}
+	return planned.ended && equals == len(t.replicas)
 }
 
 // noteMissing fails a request for a table that no instance has.
-func (l *leader) noteMissing(t *task) {
-	if t.Pace == requested && t.scope != (scope{}) && l.order.Load().GetTable() != "" {
+func (l *leader) noteMissing(c *comparison, t *task) {
+	if !c.exists && t.Pace == requested && t.scope != (scope{}) && l.order.Load().GetTable() != "" {
 		l.ledger.Incomplete = t.Object.String() + " does not exist; check its name, or omit --table to compare a view"
 	}
+}
+
+// stepTime returns the intended duration of a step.
+func (p pace) stepTime() time.Duration {
+	if p == requested {
+		return requestedStepTime
+	}
+	return stepTime
 }
 
 // resize returns the size of spans with which the next step takes the intended time.
 func resize(rows int64, took time.Duration, p pace) int64 {
 	const growth = 8
-	intended := stepTime
-	if p == requested {
-		intended = requestedStepTime
-	}
+	intended := p.stepTime()
 	// Below this size, the time is that of the statements and not of the rows.
 	least := min(rows, firstSpanRows*int64(intended)/max(int64(took)/growth, 1))
 	return max(min(rows*int64(intended)/max(int64(took), 1), growth*rows), min(least, firstSpanRows), 1)

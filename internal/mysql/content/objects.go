@@ -63,11 +63,11 @@ func digest(text []string) string {
 }
 
 // Find reads the definition of an object. In a transaction, it keeps that of a table from changing.
-func Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
+func (d *Dictionary) Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
 	var text printed
 	switch k.Kind {
 	case KindTable:
-		text, found.Rows, err = findTable(ctx, conn, k.Name)
+		text, found.Rows, err = d.findTable(ctx, conn, k.Name)
 	case KindDatabase:
 		text.full, err = tables.QueryRow(ctx, conn, "SHOW CREATE DATABASE "+k.Quoted())
 		text.outline = []string{withoutAlias(strings.Join(text.full, " "))}
@@ -76,8 +76,7 @@ func Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
 	default:
 		text, err = findPrograms(ctx, conn, k)
 	}
-	const noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent = 1049, 1146, 1305, 1347, 1360, 1539
-	if err == nil && len(text.full) == 0 || tables.IsError(err, noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent) {
+	if err == nil && len(text.full) == 0 || isAbsence(err) {
 		return Found{}, nil
 	}
 	if found.Digest = digest(text.full); !isSystemAccount(k) {
@@ -86,26 +85,35 @@ func Find(ctx context.Context, conn *sql.Conn, k Key) (found Found, err error) {
 	return found, err
 }
 
-func findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text printed, _ *tables.Scanner, _ error) {
-	engines, err := tables.Query(ctx, conn, `SELECT ENGINE FROM information_schema.TABLES
-		WHERE TABLE_TYPE = 'BASE TABLE' AND TABLE_SCHEMA = ? AND TABLE_NAME = ?`, name.Database, name.Table)
-	if err != nil || len(engines) == 0 {
+func isAbsence(err error) bool {
+	const noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent = 1049, 1146, 1305, 1347, 1360, 1539
+	return tables.IsError(err, noDatabase, noTable, noRoutine, wrongKind, noTrigger, noEvent)
+}
+
+func (d *Dictionary) findTable(ctx context.Context, conn *sql.Conn, name tables.Name) (text printed, _ *tables.Scanner, _ error) {
+	shown, err := showTable(ctx, conn, name)
+	if shown != "" {
+		shown, err = lockTable(ctx, conn, name)
+	}
+	if shown == "" {
 		return text, nil, err
 	}
-	if _, err := tables.Query(ctx, conn, "SELECT 1 FROM "+name.String()+" LIMIT 0"); err != nil { // takes the metadata lock
-		return text, nil, err
+	e, known := d.lookUp(shown)
+	if !known {
+		if e, err = readEntry(ctx, conn, name); err != nil || e.engine == "" {
+			return text, nil, err
+		}
 	}
-	rows, err := tables.NewScanner(ctx, conn, name)
+	rows, err := tables.NewScanner(ctx, conn, name, shown, e.layout)
 	if err != nil {
 		return text, nil, err
 	}
-	collations, err := readCollations(ctx, conn, name)
-	statement, rest := CreateAs(rows.Table, name), slices.Concat(engines[0], foreignKeys(rows.Table), []string{collations})
+	statement, rest := CreateAs(rows.Table, name), slices.Concat([]string{e.engine}, foreignKeys(rows.Table), []string{e.collations})
 	text = printed{append(normalTable(statement, nil), rest...), append(outlineTable(statement), rest...)}
-	if engines[0][0] != "InnoDB" {
+	if e.engine != "InnoDB" {
 		rows = nil
 	}
-	return text, rows, err
+	return text, rows, nil
 }
 
 // withoutEscapes gives a text and its escaped form the same value.

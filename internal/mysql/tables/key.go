@@ -46,22 +46,26 @@ type keyPart struct {
 	labels int
 }
 
-// readKey prefers the primary key.
-func readKey(ctx context.Context, db Querier, t Table) (key, error) {
-	rows, err := Query(ctx, db, `SELECT INDEX_NAME, COLUMN_NAME, COLLATION, SUB_PART, NULLABLE = 'YES' OR IS_VISIBLE = 'NO'
+// queryKeys returns the parts of the unique indexes, beginning with the primary key.
+func queryKeys(ctx context.Context, db Querier, name Name) ([][]string, error) {
+	return Query(ctx, db, `SELECT INDEX_NAME, COLUMN_NAME, COLLATION, SUB_PART, NULLABLE = 'YES' OR IS_VISIBLE = 'NO'
 		FROM information_schema.STATISTICS WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? AND NON_UNIQUE = 0
-		ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX`, t.Name.Database, t.Name.Table)
+		ORDER BY INDEX_NAME <> 'PRIMARY', INDEX_NAME, SEQ_IN_INDEX`, name.Database, name.Table)
+}
+
+// firstKey takes the result of queryKeys.
+func (t Table) firstKey(rows [][]string) key {
 	for len(rows) > 0 {
 		end := slices.IndexFunc(rows, func(row []string) bool { return row[0] != rows[0][0] })
 		if end < 0 {
 			end = len(rows)
 		}
 		if k, usable := t.keyOf(rows[:end]); usable {
-			return k, nil
+			return k
 		}
 		rows = rows[end:]
 	}
-	return key{}, err
+	return key{}
 }
 
 func (t Table) keyOf(rows [][]string) (k key, usable bool) {

@@ -26,22 +26,25 @@ type Scanner struct {
 	format *rowFormat
 }
 
-// NewScanner reads only the table's definition. db is a session with the settings of OpenReader.
-func NewScanner(ctx context.Context, db Querier, name Name) (*Scanner, error) {
-	created, err := QueryRow(ctx, db, "SHOW CREATE TABLE "+name.String())
-	if err != nil {
+// Layout is what the information schema says of a table's columns and keys. It does not name the table.
+type Layout struct{ Columns, Keys [][]string }
+
+// ReadLayout opens no table.
+func ReadLayout(ctx context.Context, db Querier, name Name) (l Layout, err error) {
+	if l.Columns, err = queryColumns(ctx, db, name); err == nil {
+		l.Keys, err = queryKeys(ctx, db, name)
+	}
+	return l, err
+}
+
+// NewScanner takes the output of SHOW CREATE TABLE. db is a session with the settings of OpenReader.
+func NewScanner(ctx context.Context, db Querier, name Name, shown string, layout Layout) (_ *Scanner, err error) {
+	s := &Scanner{Name: name, Shown: shown, Statement: shown, db: db}
+	if s.Definition, err = ParseDefinition(shown, name.Database); err != nil {
 		return nil, err
 	}
-	s := &Scanner{Name: name, Shown: created[1], Statement: created[1], db: db}
-	if s.Definition, err = ParseDefinition(s.Statement, name.Database); err != nil {
-		return nil, err
-	}
-	if s.columns, err = readColumns(ctx, db, name, s.Shown); err != nil {
-		return nil, err
-	}
-	if s.key, err = readKey(ctx, db, s.Table); err != nil {
-		return nil, err
-	}
+	s.columns = parseColumns(layout.Columns, shown)
+	s.key = s.firstKey(layout.Keys)
 	for i, c := range s.columns {
 		if c.long || c.isOpaque() {
 			s.columns[i].kind, s.columns[i].hashed = kindBytes, true

@@ -128,9 +128,17 @@ func describe(ctx context.Context, db Querier, scratch *sql.DB, name Name) (Tabl
 	return t, nil
 }
 
-func readColumns(ctx context.Context, db Querier, name Name, statement string) (columns []column, err error) {
-	rows, err := Query(ctx, db, `SELECT COLUMN_NAME, DATA_TYPE, EXTRA, LEFT(COLUMN_TYPE, 20), CHARACTER_SET_NAME FROM information_schema.COLUMNS
+func readColumns(ctx context.Context, db Querier, name Name, statement string) ([]column, error) {
+	rows, err := queryColumns(ctx, db, name)
+	return parseColumns(rows, statement), err
+}
+
+func queryColumns(ctx context.Context, db Querier, name Name) ([][]string, error) {
+	return Query(ctx, db, `SELECT COLUMN_NAME, DATA_TYPE, EXTRA, LEFT(COLUMN_TYPE, 20), CHARACTER_SET_NAME FROM information_schema.COLUMNS
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ? ORDER BY ORDINAL_POSITION`, name.Database, name.Table)
+}
+
+func parseColumns(rows [][]string, statement string) (columns []column) {
 	elements, _, _ := splitElements(statement) // ParseDefinition reports an incomplete one
 	byName := map[string]string{}
 	for _, element := range elements {
@@ -145,7 +153,7 @@ func readColumns(ctx context.Context, db Querier, name Name, statement string) (
 			long: slices.Contains([]string{"mediumblob", "mediumtext", "longblob", "longtext"}, row[1]),
 		})
 	}
-	return columns, err
+	return columns
 }
 
 func readSize(ctx context.Context, db Querier, t *Table) error {
