@@ -69,3 +69,25 @@ func TestDefinitionKeyKeepsNamesThatLookLikeOptions(t *testing.T) {
 		t.Error("two tables with different columns have the same key")
 	}
 }
+
+// A comparison reads the next table in the same session. Converted results would hide bytes that have no character.
+func TestFindLeavesResultsUnconverted(t *testing.T) {
+	server := legacy.Start(t, legacy.Options{Bin: mysqld.Bin(t)})
+	server.Exec(t, `CREATE DATABASE a; CREATE VIEW a.v AS SELECT 'é'; CREATE TABLE a.t (s CHAR(1) CHARSET latin1); INSERT INTO a.t VALUES (x'e9')`)
+	ctx := t.Context()
+	conn, err := server.DB.Conn(ctx)
+	if err == nil {
+		defer tables.Discard(conn)
+		err = tables.PrepareReader(ctx, conn)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+	for _, view := range []tables.Name{{Database: "a", Table: "v"}, {Database: "a", Table: "dropped"}, {Database: "dropped", Table: "v"}} {
+		_, errFind := new(Dictionary).Find(ctx, conn, Key{KindView, view})
+		row, errRead := tables.QueryRow(ctx, conn, "SELECT s FROM a.t")
+		if err := errors.Join(errFind, errRead); err != nil || row[0] != "\xe9" {
+			t.Errorf("after %s, read %q with error %v, want the byte e9", view, row, err)
+		}
+	}
+}

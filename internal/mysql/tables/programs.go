@@ -85,8 +85,14 @@ func ReadPrograms(ctx context.Context, db *sql.DB, database, list string, args .
 	return ReadProgramsIn(ctx, conn, database, names)
 }
 
-// ReadProgramsIn reads programs by kind and name. It changes the session's database and its character set of results.
+// ReadProgramsIn reads programs by kind and name. It changes the session's database. It leaves the results unconverted,
+// as OpenReader does, or closes the session, so that rows can be read afterwards.
 func ReadProgramsIn(ctx context.Context, conn *sql.Conn, database string, names [][]string) (programs []Program, _ error) {
+	defer func() {
+		if Exec(ctx, conn, "SET character_set_results = binary") != nil {
+			Discard(conn)
+		}
+	}()
 	// Without the conversion, a definition would arrive in the character set of the client that created it.
 	if err := Exec(ctx, conn, "SET character_set_results = utf8mb4", "USE "+identifier.Quote(database)); err != nil {
 		return nil, err
