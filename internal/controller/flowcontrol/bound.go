@@ -9,6 +9,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/rollout/wayback"
 	"github.com/keelson-dev/mysql-operator/internal/controller/clusterstate"
+	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 )
 
 // updateBound applies while the switchover of a rolling update waits for a backlog, which writers can maintain
@@ -33,6 +34,21 @@ func wantedBound(cluster *mysqlv1.MySQLCluster) time.Duration {
 		return updateBound
 	}
 	return boundOf(cluster)
+}
+
+// requestFor makes the default bound lenient, because the user has not chosen it over throughput.
+func requestFor(cluster *mysqlv1.MySQLCluster) *wire.SetBoundRequest {
+	bound := wantedBound(cluster)
+	return &wire.SetBoundRequest{
+		Milliseconds: bound.Milliseconds(), Ignored: withheld(cluster),
+		Lenient: cluster.Spec.Failover.MaxCatchUpTime == nil && bound > updateBound,
+	}
+}
+
+// enforces reports whether an instance is known to have received a request. No snapshot lists the ignored replicas.
+func enforces(s *wire.Snapshot, request *wire.SetBoundRequest) bool {
+	return s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() && len(request.GetIgnored()) == 0 &&
+		(s.LenientBound == nil || s.GetLenientBound() == request.GetLenient())
 }
 
 // withheld returns the replicas whose progress does not help the switchover that an update waits for.

@@ -110,7 +110,7 @@ func keyOf(cluster *mysqlv1.MySQLCluster, instance string) instances.Key {
 
 // deliver sends the bound to every member, so that a new primary has it at once. It reports whether all had it already.
 func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster, reports map[string]*wire.Snapshot) (delivered bool) {
-	request := &wire.SetBoundRequest{Milliseconds: wantedBound(cluster).Milliseconds(), Ignored: withheld(cluster)}
+	request := requestFor(cluster)
 	delivered = true
 	var wg sync.WaitGroup
 	defer wg.Wait()
@@ -119,7 +119,7 @@ func (r *Reconciler) deliver(ctx context.Context, cluster *mysqlv1.MySQLCluster,
 			delivered = false // a manager that has just started has not read its bound yet
 			continue
 		}
-		if s.GetMaxCatchUpMilliseconds() == request.GetMilliseconds() && len(request.GetIgnored()) == 0 { // no report has those
+		if enforces(s, request) {
 			continue
 		}
 		// A paused update must not keep slowing the writers.

@@ -50,6 +50,7 @@ func (f *fixture) SetBound(_ context.Context, key instances.Key, request *wire.S
 	f.ignored = request.GetIgnored()
 	f.reports[key.Instance] = &wire.Snapshot{
 		Instance: key.Instance, Server: &wire.Server{}, CatchUp: f.reports[key.Instance].GetCatchUp(), MaxCatchUpMilliseconds: new(request.GetMilliseconds()),
+		LenientBound: new(request.GetLenient()),
 	}
 	return nil
 }
@@ -163,6 +164,18 @@ func TestDefaultBoundFollowsTheSwitchoverTimeout(t *testing.T) {
 		f.patch(`{"spec": ` + step.spec + `}`)
 		f.reconcile("", "")
 		f.wantBound(step.milliseconds)
+	}
+}
+
+func TestOnlyTheDefaultBoundIsLenient(t *testing.T) {
+	f := newFixture(t)
+	f.patch(`{"spec": {"failover": null}}`)
+	if f.reconcile("", ""); !f.reports["db-0"].GetLenientBound() {
+		t.Error("the default bound is not lenient")
+	}
+	f.patch(`{"spec": {"failover": {"maxCatchUpTime": "5s"}}}`)
+	if f.reconcile(mysqlv1.ReasonWithinBound, ""); f.reports["db-0"].GetLenientBound() {
+		t.Error("the same bound is still lenient after the user has set it")
 	}
 }
 

@@ -62,9 +62,11 @@ func (t *throttle) Run(ctx context.Context, env component.Env) (err error) {
 	t.replicas, t.state = newReplicas(env), state{}
 	defer t.replicas.tasks.Wait()
 	for ctx.Err() == nil {
-		bound := t.service.bound()
-		env.Report(func(r *server.Reports) { r.MaxCatchUpMilliseconds = new(bound.Milliseconds()) })
-		if err := t.step(ctx, env, bound); err != nil && ctx.Err() == nil {
+		bound, lenient := t.service.bound()
+		env.Report(func(r *server.Reports) {
+			r.MaxCatchUpMilliseconds, r.LenientBound = new(bound.Milliseconds()), &lenient
+		})
+		if err := t.step(ctx, env, input{bound: bound, lenient: lenient}); err != nil && ctx.Err() == nil {
 			env.Log.V(1).Info("Failed to adjust the commit delay", "err", err.Error())
 		}
 		t.wait(ctx, env, bound)
@@ -97,14 +99,14 @@ func (t *throttle) wait(ctx context.Context, env component.Env, bound time.Durat
 	}
 }
 
-func (t *throttle) step(ctx context.Context, env component.Env, bound time.Duration) (err error) {
+func (t *throttle) step(ctx context.Context, env component.Env, in input) (err error) {
 	var next state
 	snapshot, _ := env.Latest()
 	if snapshot.GetState() != wire.State_STATE_RUNNING {
 		t.gauge.Set(0) // the next mysqld starts without a delay
 	}
-	if bound > 0 && snapshot.AcceptsWrites() {
-		next, err = t.decide(ctx, snapshot, bound)
+	if in.bound > 0 && snapshot.AcceptsWrites() {
+		next, err = t.decide(ctx, snapshot, in)
 	}
 	if next.delay > 0 && next.replica.GetCause() != "" && time.Since(t.logged) >= logInterval {
 		t.logged = time.Now()
@@ -115,7 +117,7 @@ func (t *throttle) step(ctx context.Context, env component.Env, bound time.Durat
 }
 
 // decide counts the commits itself, because a snapshot may predate the current delay.
-func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, bound time.Duration) (state, error) {
+func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, in input) (state, error) {
 	query, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
 	var text string
@@ -126,7 +128,7 @@ func (t *throttle) decide(ctx context.Context, snapshot *wire.Snapshot, bound ti
 	if err != nil {
 		return state{}, fmt.Errorf("count the commits: %w", err)
 	}
-	in := input{now: time.Now(), bound: bound, committed: executed.Count()}
+	in.now, in.committed = time.Now(), executed.Count()
 	if in.committed != t.state.committed || t.state.delay > 0 { // an idle primary does not ask the replicas
 		in.replicas = t.replicas.measure(ctx, snapshot, t.service.ignores)
 	}

@@ -25,6 +25,9 @@ const (
 	maxAge = 2 * time.Second
 	// leastShare is the lowest rate that writers are slowed to, as a share of the replica's.
 	leastShare = 0.5
+	// leastLenientShare replaces it for the default bound. A backup or a long statement also leaves a backlog, which must
+	// not slow writers that the replica usually keeps up with.
+	leastLenientShare = 0.9
 	// clearExcess is the ratio of two rates that cannot be explained by the error of their measurement.
 	clearExcess = 1.4
 	// One step multiplies the delay by at least leastFactor and at most mostFactor.
@@ -39,11 +42,19 @@ type measurement struct {
 
 // input is what a primary that accepts writes knows at one time.
 type input struct {
-	now   time.Time
-	bound time.Duration
+	now     time.Time
+	bound   time.Duration
+	lenient bool
 	// committed counts the primary's transactions.
 	committed int64
 	replicas  []measurement
+}
+
+func (in input) leastShare() float64 {
+	if in.lenient {
+		return leastLenientShare
+	}
+	return leastShare
 }
 
 // state is the delay, and the input at which it was chosen.
@@ -75,7 +86,7 @@ func (s state) next(in input) state {
 		return s
 	}
 	share := 1 + float64(target-best.Time())/float64(target)
-	allowed := best.GetRate() * max(share, leastShare)
+	allowed := best.GetRate() * max(share, in.leastShare())
 	factor := float64(in.committed-s.committed) / elapsed.Seconds() / allowed
 	next := state{since: in.now, committed: in.committed, tooFast: factor > clearExcess, replica: best}
 	delay := time.Duration(float64(s.delay+seed)*s.gain(factor)) - seed

@@ -122,6 +122,30 @@ func TestDelayEndsWhenItCannotHelp(t *testing.T) {
 	}
 }
 
+// A backup stops the applier of the only replica, which is faster than the writers.
+func TestLenientBoundSparesWritersWhileABacklogShrinks(t *testing.T) {
+	forEachLoad(t, func(t *testing.T, m *model) {
+		t.Helper()
+		m.lenient, m.replicas[0].stopped = true, true
+		free := m.run(time.Minute).rate
+		m.replicas[0].stopped = false
+		if s := m.run(time.Minute); s.rate < 0.97*free {
+			t.Errorf("%+v, want %.0f commits a second", s, free)
+		}
+	}, 1400)
+}
+
+func TestLenientBoundHoldsUnderAnOverload(t *testing.T) {
+	for _, l := range loads {
+		m := newModel(5*time.Second, l.clients, l.work, 500, 400)
+		m.lenient = true
+		if s := m.run(m.settling()); s.worst > m.bound {
+			t.Errorf("%d clients: %+v after the step, want at most %s", l.clients, s, m.bound)
+		}
+		wantHeld(t, m, 500)
+	}
+}
+
 func TestBoundHoldsWhileSomeMeasurementsAreLost(t *testing.T) {
 	forEachLoad(t, func(t *testing.T, m *model) {
 		t.Helper()

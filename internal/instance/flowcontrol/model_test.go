@@ -18,7 +18,8 @@ const (
 
 // model is a primary with group commit, its clients and its replicas. The real controller and the real meter run in it.
 type model struct {
-	bound time.Duration
+	bound   time.Duration
+	lenient bool
 	// clients each start a transaction as soon as the previous one has committed. It takes work on average.
 	clients int
 	work    time.Duration
@@ -127,7 +128,7 @@ func (m *model) control() {
 		return
 	}
 	m.nextStep = m.now + m.around(stepInterval, 0.1)
-	in := input{now: m.time(), bound: m.bound, committed: m.committed}
+	in := input{now: m.time(), bound: m.bound, lenient: m.lenient, committed: m.committed}
 	for _, r := range m.replicas {
 		if m.rng.Float64() >= m.lost {
 			r.reported = measurement{at: m.time(), estimate: r.estimate}

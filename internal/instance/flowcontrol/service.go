@@ -32,6 +32,7 @@ type service struct {
 	mu           sync.Mutex
 	milliseconds int64
 	ignored      []string
+	lenient      bool
 }
 
 func newService(path string) *service {
@@ -53,7 +54,7 @@ func (s *service) SetBound(_ context.Context, request *wire.SetBoundRequest) (*w
 	if err := os.WriteFile(s.path, strconv.AppendInt(nil, request.GetMilliseconds(), 10), fileMode); err != nil {
 		return nil, status.Errorf(codes.Internal, "store the bound: %v", err)
 	}
-	s.milliseconds, s.ignored = request.GetMilliseconds(), request.GetIgnored()
+	s.milliseconds, s.ignored, s.lenient = request.GetMilliseconds(), request.GetIgnored(), request.GetLenient()
 	select {
 	case s.changed <- struct{}{}:
 	default:
@@ -69,8 +70,8 @@ func (s *service) ignores(replica string) bool {
 }
 
 // bound returns the stored bound, or 0 if there is none.
-func (s *service) bound() time.Duration {
+func (s *service) bound() (_ time.Duration, lenient bool) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	return time.Duration(s.milliseconds) * time.Millisecond
+	return time.Duration(s.milliseconds) * time.Millisecond, s.lenient
 }

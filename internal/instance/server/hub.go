@@ -32,6 +32,7 @@ type Reports struct {
 	Drift                  *wire.Drift
 	CatchUp                *wire.CatchUp
 	MaxCatchUpMilliseconds *int64
+	LenientBound           *bool
 	// CatchingUp is true while a replica comes closer to its source.
 	CatchingUp bool
 	// ResizingUntil is when the latest step of a buffer pool resize stops counting as progress.
@@ -89,6 +90,7 @@ func (h *Hub) Reports() Reports {
 
 func (h *Hub) publish(s *wire.Snapshot) {
 	s.Drift, s.CatchUp, s.MaxCatchUpMilliseconds = h.reports.Drift, nil, h.reports.MaxCatchUpMilliseconds
+	s.LenientBound = h.reports.LenientBound
 	s.Numbered, s.LongWrite, s.Verification = h.reports.Numbered, h.reports.LongWrite, h.reports.Verification
 	if s.GetServer() != nil {
 		s.CatchUp, s.Advancing = h.reports.CatchUp, h.reports.CatchingUp || time.Now().Before(h.reports.ResizingUntil)

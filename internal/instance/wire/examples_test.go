@@ -108,8 +108,10 @@ func examples() map[string]proto.Message {
 			DonorSpaceLow: true, UpgradeFailed: true,
 			CatchUp: &wire.CatchUp{Milliseconds: 9000, Rate: 250, StalledMilliseconds: 200, EarlierMilliseconds: 8000, Cause: "applies many transactions on `a`.`b`"},
 		},
-		"recovering": &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_STARTING, Advancing: true},
-		"refused":    &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_EMPTY, CloneLacksMemory: true},
+		"lenient":           &wire.Snapshot{Instance: "db-1", LenientBound: new(true)},
+		"set-lenient-bound": &wire.SetBoundRequest{Milliseconds: 5000, Lenient: true},
+		"recovering":        &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_STARTING, Advancing: true},
+		"refused":           &wire.Snapshot{Instance: "db-1", State: wire.State_STATE_EMPTY, CloneLacksMemory: true},
 		"verification": &wire.Snapshot{Verification: &wire.VerificationReport{
 			Order: "a1", Epoch: 3, Answered: "request", Incomplete: "db-1 lags", Percent: new(int32(40)),
 			Replicas: []*wire.ReplicaVerification{{

@@ -29,7 +29,10 @@ type SetBoundRequest struct {
 	state        protoimpl.MessageState `protogen:"open.v1"`
 	Milliseconds int64                  `protobuf:"varint,1,opt,name=milliseconds,proto3" json:"milliseconds,omitempty"` // 0 removes the bound
 	// ignored are replicas that do not satisfy the bound, because a switchover may not choose them. They are not stored.
-	Ignored       []string `protobuf:"bytes,2,rep,name=ignored,proto3" json:"ignored,omitempty"`
+	Ignored []string `protobuf:"bytes,2,rep,name=ignored,proto3" json:"ignored,omitempty"`
+	// lenient leaves the writers nearly the replica's whole rate while a backlog shrinks. It is not stored either, and
+	// releases before 0.6.0 ignore it.
+	Lenient       bool `protobuf:"varint,3,opt,name=lenient,proto3" json:"lenient,omitempty"`
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -78,6 +81,13 @@ func (x *SetBoundRequest) GetIgnored() []string {
 	return nil
 }
 
+func (x *SetBoundRequest) GetLenient() bool {
+	if x != nil {
+		return x.Lenient
+	}
+	return false
+}
+
 type SetBoundReply struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
 	unknownFields protoimpl.UnknownFields
@@ -118,10 +128,11 @@ var File_flowcontrol_proto protoreflect.FileDescriptor
 
 const file_flowcontrol_proto_rawDesc = "" +
 	"\n" +
-	"\x11flowcontrol.proto\x12\x0fkeelson.wire.v1\"O\n" +
+	"\x11flowcontrol.proto\x12\x0fkeelson.wire.v1\"i\n" +
 	"\x0fSetBoundRequest\x12\"\n" +
 	"\fmilliseconds\x18\x01 \x01(\x03R\fmilliseconds\x12\x18\n" +
-	"\aignored\x18\x02 \x03(\tR\aignored\"\x0f\n" +
+	"\aignored\x18\x02 \x03(\tR\aignored\x12\x18\n" +
+	"\alenient\x18\x03 \x01(\bR\alenient\"\x0f\n" +
 	"\rSetBoundReply2[\n" +
 	"\vFlowControl\x12L\n" +
 	"\bSetBound\x12 .keelson.wire.v1.SetBoundRequest\x1a\x1e.keelson.wire.v1.SetBoundReplyBCZAgithub.com/keelson-dev/mysql-operator/internal/instance/wire;wireb\x06proto3"

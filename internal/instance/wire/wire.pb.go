@@ -1173,6 +1173,7 @@ type Snapshot struct {
 	// max_catch_up_milliseconds is the bound that FlowControl.SetBound has stored, or 0 for none. Releases before 0.5.0 do
 	// not send it.
 	MaxCatchUpMilliseconds *int64 `protobuf:"varint,42,opt,name=max_catch_up_milliseconds,json=maxCatchUpMilliseconds,proto3,oneof" json:"max_catch_up_milliseconds,omitempty"`
+	LenientBound           *bool  `protobuf:"varint,102,opt,name=lenient_bound,json=lenientBound,proto3,oneof" json:"lenient_bound,omitempty"` // as in SetBoundRequest; releases before 0.6.0 do not send it
 	// donor_space_low, with lending, means that relay logs are filling the volume. Without lending, it means that they
 	// have recently ended a lease. Releases before 0.5.0 do not send it.
 	DonorSpaceLow bool `protobuf:"varint,50,opt,name=donor_space_low,json=donorSpaceLow,proto3" json:"donor_space_low,omitempty"`
@@ -1448,6 +1449,13 @@ func (x *Snapshot) GetMaxCatchUpMilliseconds() int64 {
 		return *x.MaxCatchUpMilliseconds
 	}
 	return 0
+}
+
+func (x *Snapshot) GetLenientBound() bool {
+	if x != nil && x.LenientBound != nil {
+		return *x.LenientBound
+	}
+	return false
 }
 
 func (x *Snapshot) GetDonorSpaceLow() bool {
@@ -3341,7 +3349,7 @@ const file_wire_proto_rawDesc = "" +
 	"\tsuccessor\x18\x11 \x01(\tR\tsuccessor\"U\n" +
 	"\vRewindOrder\x12,\n" +
 	"\x05order\x18\x01 \x01(\v2\x16.keelson.wire.v1.OrderR\x05order\x12\x18\n" +
-	"\adiscard\x18\x02 \x01(\tR\adiscard\"\x9c\r\n" +
+	"\adiscard\x18\x02 \x01(\tR\adiscard\"\xd8\r\n" +
 	"\bSnapshot\x12\x1a\n" +
 	"\binstance\x18\x01 \x01(\tR\binstance\x12,\n" +
 	"\x05state\x18\x02 \x01(\x0e2\x16.keelson.wire.v1.StateR\x05state\x12\x10\n" +
@@ -3375,7 +3383,8 @@ const file_wire_proto_rawDesc = "" +
 	"\x05drift\x18  \x01(\v2\x16.keelson.wire.v1.DriftR\x05drift\x12Q\n" +
 	"\x12server_certificate\x18( \x01(\v2\".keelson.wire.v1.ServerCertificateR\x11serverCertificate\x123\n" +
 	"\bcatch_up\x18) \x01(\v2\x18.keelson.wire.v1.CatchUpR\acatchUp\x12>\n" +
-	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01\x12&\n" +
+	"\x19max_catch_up_milliseconds\x18* \x01(\x03H\x01R\x16maxCatchUpMilliseconds\x88\x01\x01\x12(\n" +
+	"\rlenient_bound\x18f \x01(\bH\x02R\flenientBound\x88\x01\x01\x12&\n" +
 	"\x0fdonor_space_low\x182 \x01(\bR\rdonorSpaceLow\x12%\n" +
 	"\x0eupgrade_failed\x183 \x01(\bR\rupgradeFailed\x12\x1c\n" +
 	"\tadvancing\x187 \x01(\bR\tadvancing\x12,\n" +
@@ -3389,7 +3398,8 @@ const file_wire_proto_rawDesc = "" +
 	"\fverification\x18d \x01(\v2#.keelson.wire.v1.VerificationReportR\fverification\x12%\n" +
 	"\x0emoving_seconds\x18e \x01(\x05R\rmovingSecondsB\t\n" +
 	"\a_errantB\x1c\n" +
-	"\x1a_max_catch_up_milliseconds\"\xe9\x01\n" +
+	"\x1a_max_catch_up_millisecondsB\x10\n" +
+	"\x0e_lenient_bound\"\xe9\x01\n" +
 	"\x12VerificationReport\x12\x14\n" +
 	"\x05order\x18\x01 \x01(\tR\x05order\x12\x14\n" +
 	"\x05epoch\x18\x02 \x01(\x03R\x05epoch\x12@\n" +
