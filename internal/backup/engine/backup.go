@@ -84,7 +84,7 @@ func (r Runner) store(ctx context.Context, copies []*repository.Repository) (pla
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
 		defer cancel()
 		if err := upload.Close(ctx); err != nil {
-			r.Log.Error(err, "Failed to delete unused parts; a later backup will delete them")
+			r.Log.Error(err, "Failed to delete unused parts; a later backup or the deletion of this one removes them")
 		}
 	}()
 	manifest, err := r.take(ctx, copies, upload)

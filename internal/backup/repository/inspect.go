@@ -9,6 +9,8 @@ import (
 	"slices"
 	"time"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/keelson-dev/mysql-operator/internal/backup/objectstore"
 	"github.com/keelson-dev/mysql-operator/internal/backup/plan"
 )
@@ -33,13 +35,35 @@ func (r *Repository) Inspect(ctx context.Context, timeline plan.Timeline) (plan.
 			small = append(small, backup)
 		}
 	}
-	if _, err = r.checkUntil(ctx, h, small, len(small)); err == nil {
+	if err = r.checkAll(ctx, h, small); err == nil {
 		large, err = r.checkUntil(ctx, h, large, oldest)
 	}
 	if slices.Reverse(large); err == nil {
 		_, err = r.checkUntil(ctx, h, large, newest)
 	}
 	return h, err
+}
+
+// checkAll adds backups to h.Incomplete.
+func (r *Repository) checkAll(ctx context.Context, h plan.History, backups []plan.Manifest) error {
+	complete := make([]bool, len(backups))
+	group, ctx := errgroup.WithContext(ctx)
+	group.SetLimit(parallelReads)
+	for i, backup := range backups {
+		group.Go(func() (err error) {
+			complete[i], err = r.Complete(ctx, backup)
+			return err
+		})
+	}
+	if err := group.Wait(); err != nil {
+		return err
+	}
+	for i, backup := range backups {
+		if !complete[i] {
+			h.Incomplete[backup.ID] = true
+		}
+	}
+	return nil
 }
 
 // checkUntil adds backups to h.Incomplete until it has found a number of usable ones. It returns those that remain.
