@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4553ec5306c8fc0f9c6d47c43baedd54403db484a1d6c6cbfa3ddccb3bb8becd
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39973d568d2b5389e40b7bc0a180861db188b1bed7820d6ef238fd8cef1724b4
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:4553ec5306c8fc0f9c6d47c43baedd54403db484a1d6c6cbfa3ddccb3bb8becd
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39973d568d2b5389e40b7bc0a180861db188b1bed7820d6ef238fd8cef1724b4
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

@@ -24,7 +24,8 @@ import (
 func TestFullSpeed(t *testing.T) {
 	t.Run("shared CPUs", func(t *testing.T) { atFullSpeed(t, nil) })
 	// With equal limits, a replica cannot use more CPU than the primary, as on nodes of one size.
-	t.Run("equal limits", func(t *testing.T) { atFullSpeed(t, corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}) })
+	limits := corev1.ResourceList{corev1.ResourceCPU: resource.MustParse("500m")}
+	t.Run("equal limits", func(t *testing.T) { atFullSpeed(t, limits) })
 }
 
 func atFullSpeed(t *testing.T, limits corev1.ResourceList) {

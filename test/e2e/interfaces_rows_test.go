@@ -216,12 +216,15 @@ func (f *fixture) importRows() []timedRow {
 	secret := &corev1.Secret{Namespace: f.ns, Name: "legacy", StringData: map[string]string{
 		naming.KeySourceUsername: legacy.User, naming.KeySourcePassword: legacy.Password,
 	}}
-	start := func(ctx context.Context) error { //nolint:contextcheck // the source outlives the row
-		source = legacy.Start(f.t, legacy.Options{
+	start := func(ctx context.Context) error {
+		source = legacy.Start(f.t, legacy.Options{ //nolint:contextcheck // the source outlives the row
 			Bin: mysqld.BinOf(f.t, env.Version), Host: sourceHost(f.t), Flags: legacy.WithGTIDs("--plugin-load-add=mysql_clone.so"),
 		})
 		for n := range f.users {
-			source.Exec(f.t, fmt.Sprintf("CREATE USER user%d IDENTIFIED BY 'password'; GRANT SELECT, INSERT ON d0.* TO user%[1]d", n))
+			statements := fmt.Sprintf("CREATE USER user%d IDENTIFIED BY 'password'; GRANT SELECT, INSERT ON d0.* TO user%[1]d", n)
+			if _, err := source.DB.ExecContext(ctx, statements); err != nil {
+				return err
+			}
 		}
 		return errors.Join(client.IgnoreAlreadyExists(env.Create(ctx, secret)), f.loadTables(ctx, func(ctx context.Context, script string) error {
 			_, err := source.DB.ExecContext(ctx, script)

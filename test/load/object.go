@@ -78,8 +78,8 @@ func (o *object) change(ctx context.Context, conn *sql.Conn, l *ledger.Ledger, b
 		o.exists = !o.exists
 		by.At = time.Now()
 		var now string
-		if conn.QueryRowContext(ctx, `SELECT `+serverNumber).Scan(&now) == nil && now != by.Server {
-			by.Server = "" // the router has moved the session, before or after the statement
+		if conn.QueryRowContext(ctx, `SELECT `+serverNumber).Scan(&now) != nil || now != by.Server {
+			by.Server = "" // the router may have moved the session, before or after the statement
 		}
 		l.AcknowledgeChange(by)
 		return nil

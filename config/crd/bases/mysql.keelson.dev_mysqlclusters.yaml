@@ -821,8 +821,8 @@ spec:
                       10m, for example 5s. A failover takes that much longer than on an idle cluster. While the replicas cannot keep up,
                       the primary delays each commit by up to 250 ms. A failover still waits for a slower replica if that one is needed as
                       the second copy. The default is switchover.timeout, and at least 2s; there is none if spec.mysql sets
-                      binlog_group_commit_sync_delay. Setting this field adds the condition CatchUpBounded, and lets a failover pass over a
-                      replica that is slower by more than the bound.
+                      binlog_group_commit_sync_delay. Setting this field adds the condition CatchUpBounded, and lets a failover pass over
+                      a replica that is slower by more than the bound.
                     type: string
                     x-kubernetes-validations:
                     - message: maxCatchUpTime must be between 2s and 10m, for example
