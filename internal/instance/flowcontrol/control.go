@@ -60,6 +60,7 @@ func (in input) leastShare() float64 {
 // state is the delay, and the input at which it was chosen.
 type state struct {
 	delay     time.Duration
+	bound     time.Duration
 	since     time.Time
 	committed int64
 	// tooFast is true if the writers clearly exceeded their rate in the previous step.
@@ -80,7 +81,7 @@ func (s state) next(in input) state {
 	switch {
 	case best == nil, best.InLongTransaction(), best.GetRate() == 0, s.since.IsZero():
 		return idle
-	case s.delay == 0 && best.Time() < target/2:
+	case s.startsOver(in) && best.Time() < target/2:
 		return idle
 	case elapsed < groupsPerStep*s.delay || elapsed <= 0:
 		return s
@@ -88,11 +89,14 @@ func (s state) next(in input) state {
 	share := 1 + float64(target-best.Time())/float64(target)
 	allowed := best.GetRate() * max(share, in.leastShare())
 	factor := float64(in.committed-s.committed) / elapsed.Seconds() / allowed
-	next := state{since: in.now, committed: in.committed, tooFast: factor > clearExcess, replica: best}
+	next := state{bound: in.bound, since: in.now, committed: in.committed, tooFast: factor > clearExcess, replica: best}
 	delay := time.Duration(float64(s.delay+seed)*s.gain(factor)) - seed
 	next.delay = min(max(delay, 0), maxDelay).Truncate(time.Microsecond)
 	return next
 }
+
+// startsOver reports whether there is no delay that was chosen for this bound or a higher one.
+func (s state) startsOver(in input) bool { return s.delay == 0 || in.bound > s.bound }
 
 // gain returns the multiplier of the delay for writers that were factor times as fast as allowed.
 func (s state) gain(factor float64) float64 {

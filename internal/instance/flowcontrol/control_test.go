@@ -155,6 +155,17 @@ func TestBoundHoldsWhileSomeMeasurementsAreLost(t *testing.T) {
 	}, 500)
 }
 
+func TestMuchHigherBoundEndsTheDelay(t *testing.T) {
+	forEachLoad(t, func(t *testing.T, m *model) {
+		t.Helper()
+		if s := m.run(m.settling()); s.ending == 0 {
+			t.Fatalf("%+v, want a delay", s)
+		}
+		m.bound = 10 * time.Minute
+		wantNoDelayAfter(t, m, time.Second)
+	}, 300)
+}
+
 func TestDelayIsCapped(t *testing.T) {
 	m := newModel(2*time.Second, 500, 100*time.Millisecond, 100)
 	if s := m.run(20 * time.Second); s.longest != maxDelay || s.ending != maxDelay {
