@@ -147,22 +147,6 @@ func (b clusterBackup) dumpPrepared(ctx context.Context, xids []string, manifest
 	return nil
 }
 
-// spool passes what produce has written to consume, through a file.
-func (r Runner) spool(produce func(io.Writer) error, consume func(io.Reader) error) error {
-	file, err := os.CreateTemp(r.Task.WorkDir, "spool")
-	if err != nil {
-		return fmt.Errorf("create a temporary file: %w", err)
-	}
-	defer func() { _, _ = file.Close(), os.Remove(file.Name()) }() // the directory is deleted anyway
-	if err := produce(file); err != nil {
-		return err
-	}
-	if _, err := file.Seek(0, io.SeekStart); err != nil {
-		return err
-	}
-	return consume(file)
-}
-
 // blockDDL holds the backup lock. DDL is not part of a snapshot, so on a primary it would make the dump disagree with
 // its GTID set.
 func (d donor) blockDDL(ctx context.Context) (unlock func(), err error) {
@@ -243,13 +227,14 @@ func (r Runner) dump(ctx context.Context, upload *repository.Upload, manifest *p
 }
 
 // writeDatabases returns a moment at which the snapshot existed. The outline goes to a file, because the session of
-// mysqldump would time out while the rows are written.
+// mysqldump would time out while the rows are written. Each table is read soon after mysqldump has opened it, so that
+// the server does not load it a second time.
 func (r Runner) writeDatabases(ctx context.Context, as login, arguments []string, rows *rowSource, to io.Writer) (time.Time, error) {
 	if rows == nil {
 		return r.mysqldump(ctx, as, arguments, to)
 	}
 	outline := rows.outline(ctx)
-	err := r.spool(func(file io.Writer) error {
+	err := r.spoolConcurrently(ctx, func(ctx context.Context, file io.Writer) error {
 		_, err := r.mysqldump(ctx, as, append([]string{outline.Where()}, arguments...), file)
 		return err
 	}, func(file io.Reader) error { return outline.Complete(file, to) })

@@ -175,6 +175,9 @@ func (s *selection) addTable(ctx context.Context, source *sql.DB, name, final ta
 		return fmt.Errorf("analyze %s: %w", name, err)
 	}
 	t, err := tables.DescribeOwn(ctx, source, name)
+	if err == nil {
+		err = t.ReadSize(ctx, source)
+	}
 	if err != nil {
 		return err
 	}

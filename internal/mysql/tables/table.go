@@ -93,10 +93,15 @@ type column struct {
 // Describe reads a table's definition, columns and size. It writes nothing. Before MySQL 9.7, it may scan the table for
 // an ENUM or SET label that is printed with a question mark.
 func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
-	return describe(ctx, db, nil, name)
+	t, err := describe(ctx, db, nil, name)
+	if err == nil {
+		err = t.ReadSize(ctx, db)
+	}
+	return t, err
 }
 
-// DescribeOwn is Describe for a server of ours, on which it finds every label by means of a temporary table.
+// DescribeOwn is Describe for a server of ours, on which it finds every label by means of a temporary table. It does
+// not read the size.
 func DescribeOwn(ctx context.Context, db *sql.DB, name Name) (Table, error) {
 	return describe(ctx, db, db, name)
 }
@@ -113,9 +118,6 @@ func describe(ctx context.Context, db Querier, scratch *sql.DB, name Name) (Tabl
 	}
 	if err == nil {
 		t.Definition, err = ParseDefinition(t.Statement, name.Database)
-	}
-	if err == nil {
-		err = readSize(ctx, db, &t)
 	}
 	if err != nil {
 		return Table{}, fmt.Errorf("read the definition of %s: %w", name, err)
@@ -156,11 +158,12 @@ func parseColumns(rows [][]string, statement string) (columns []column) {
 	return columns
 }
 
-func readSize(ctx context.Context, db Querier, t *Table) error {
+// ReadSize sets DataBytes and IndexBytes.
+func (t *Table) ReadSize(ctx context.Context, db Querier) error {
 	row, err := QueryRow(ctx, db, `SELECT DATA_LENGTH, INDEX_LENGTH FROM information_schema.TABLES
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?`, t.Name.Database, t.Name.Table)
 	if err != nil {
-		return err
+		return fmt.Errorf("read the size of %s: %w", t.Name, err)
 	}
 	t.DataBytes, _ = strconv.ParseInt(row[0], 10, 64) // NULL means unknown
 	t.IndexBytes, _ = strconv.ParseInt(row[1], 10, 64)
