@@ -25,10 +25,11 @@ func main() { os.Exit(run()) }
 func run() int {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	// After a signal, client-go would log an error for each stream that is closed.
+	// After a signal, client-go would log an error for each stream that is closed, and for standard error also after a
+	// timeout that the command handles.
 	report := runtime.ErrorHandlers[0]
 	runtime.ErrorHandlers[0] = func(caller context.Context, err error, message string, values ...any) {
-		if ctx.Err() == nil {
+		if ctx.Err() == nil && message != "Copying stderr failed" {
 			report(caller, err, message, values...)
 		}
 	}

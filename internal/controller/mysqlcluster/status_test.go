@@ -31,8 +31,8 @@ func TestConditionEventMessages(t *testing.T) {
 	}{
 		"it is lost":                        {[]metav1.Condition{open}, closed, []string{"Not Available: mysqld of c-0 does not run"}},
 		"it becomes unknown":                {[]metav1.Condition{open}, silent, []string{"Available is unknown: c-0 does not answer"}},
-		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Available again: c-0 accepts writes"}},
-		"it is known again":                 {[]metav1.Condition{silent}, open, []string{"Available again: c-0 accepts writes"}},
+		"it comes back":                     {[]metav1.Condition{closed}, open, []string{"Now Available: c-0 accepts writes"}},
+		"it is known again":                 {[]metav1.Condition{silent}, open, []string{"Now Available: c-0 accepts writes"}},
 		"the first time":                    {nil, open, nil},
 		"nothing changed":                   {[]metav1.Condition{open}, open, nil},
 		"it was not so and is not so still": {[]metav1.Condition{silent}, closed, nil},

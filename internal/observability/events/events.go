@@ -208,9 +208,9 @@ func ConditionChanging(condition mysqlv1.ConditionType, reason mysqlv1.Reason, m
 	return normal(reason, "Observe", "Not %s for now: %s", condition, message)
 }
 
-// ConditionTrue is recorded when a condition becomes True again.
+// ConditionTrue is recorded when a condition becomes True.
 func ConditionTrue(condition mysqlv1.ConditionType, reason mysqlv1.Reason, message string) Event {
-	return normal(reason, "Observe", "%s again: %s", condition, message)
+	return normal(reason, "Observe", "Now %s: %s", condition, message)
 }
 
 func facts(because []string) string {

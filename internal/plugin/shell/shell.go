@@ -193,14 +193,16 @@ func runStatements(ctx context.Context, s cli.Session, t shellTarget, input io.R
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	in, failure := &trackedReader{reader: io.MultiReader(input, strings.NewReader("\n"+endMark))}, &errorTail{failed: make(chan struct{}, 1)}
+	session := newSessionLock()
 	go awaitExit(ctx, failure.failed, func() { cancel(stopped) })
 	err := s.Exec(ctx, t.pod, cli.Process{
-		Command: t.command(guardedScript(), options...), In: in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
+		Command: t.command(guardedScript(), append(options, session.option())...),
+		In:      in, Out: s.Streams.Out, ErrOut: io.MultiWriter(s.Streams.ErrOut, failure),
 	})
 	if errors.Is(context.Cause(ctx), stopped) {
 		err = stopped
 	} else if ctx.Err() != nil {
-		return fmt.Errorf("interrupted; %s may still run the complete statements that it has received. `kubectl mysql top` shows the session", t.pod)
+		return session.kill(context.WithoutCancel(ctx), s, t)
 	}
 	if remedy := failure.remedy(t); err != nil && remedy != "" {
 		return errors.New(remedy)

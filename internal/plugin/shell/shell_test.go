@@ -10,6 +10,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"sync"
 	"testing"
 	"testing/iotest"
 	"testing/synctest"
@@ -165,6 +166,7 @@ func TestShellOnRealServer(t *testing.T) {
 	})
 	t.Run("stores text exactly or not at all", func(t *testing.T) { storesTextExactlyOrNotAtAll(t, s) })
 	t.Run("runs no statement that was cut off", func(t *testing.T) { runsNoStatementThatWasCutOff(t, s) })
+	t.Run("stops at an interruption", func(t *testing.T) { stopsAtAnInterruption(t, s) })
 	t.Run("loads a dump with GTIDs only through the binlog", func(t *testing.T) { loadsDump(t, s) })
 	t.Run("cannot bypass replication", func(t *testing.T) {
 		for _, statement := range []string{
@@ -217,6 +219,39 @@ func runsNoStatementThatWasCutOff(t *testing.T, s shellServer) {
 		}
 	}
 	s.succeeds(t, statement)
+}
+
+// The pod keeps its processes and the input that has arrived when the connection closes.
+func stopsAtAnInterruption(t *testing.T, s shellServer) {
+	t.Helper()
+	s.Query(t, "CREATE TABLE app.steps (id INT PRIMARY KEY)")
+	defer s.Query(t, "DROP TABLE app.steps")
+	ctx, interrupt := context.WithCancel(t.Context())
+	var inPod sync.WaitGroup
+	tool := s.Tool
+	tool.Exec = func(call context.Context, flags genericclioptions.RESTClientGetter, pod types.NamespacedName, p cli.Process) error {
+		if ctx.Err() != nil {
+			return s.Tool.Exec(call, flags, pod, p)
+		}
+		p.Command, p.Out, p.ErrOut = append(p.Command, "--unbuffered"), writerFunc(interrupt), io.Discard
+		inPod.Go(func() { _ = s.Tool.Exec(t.Context(), flags, pod, p) }) // the client fails when its session is killed
+		<-call.Done()
+		return call.Err()
+	}
+	const script = "INSERT steps VALUES (1); BEGIN; INSERT steps VALUES (2); SELECT 1; DO SLEEP(60); INSERT steps VALUES (3); COMMIT"
+	err := kubectl.Execute(ctx, tool, plugintest.NewAPI(t, interceptor.Funcs{}, plugintest.Healthy()), "shell", "orders", "-e", script).Err
+	plugintest.MustContain(t, fmt.Sprint(err), "the session on orders-0 was killed")
+	if inPod.Wait(); s.Query(t, "TABLE app.steps") != "1" {
+		t.Errorf("after the interruption the table has the rows %q, want only the committed one", s.Query(t, "TABLE app.steps"))
+	}
+}
+
+// writerFunc discards its input, and calls the function for each write.
+type writerFunc func()
+
+func (f writerFunc) Write(p []byte) (int, error) {
+	f()
+	return len(p), nil
 }
 
 func TestShellSaysWhatAnInterruptionLeaves(t *testing.T) {

@@ -13,6 +13,7 @@ import (
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
+	"github.com/keelson-dev/mysql-operator/internal/admission/validation"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/plugin/cli"
 )
@@ -135,10 +136,18 @@ func (l liveCounts) lagNotice(c *mysqlv1.MySQLCluster) string {
 	}
 	primary := cli.HAStatus(c).Primary
 	if delay, _ := l.duration(primary, commitDelayMetric); delay > 0 {
-		lines = append(lines, fmt.Sprintf("%s delays commits by %s, so that a replica can catch up within spec.failover.maxCatchUpTime. Its log names the busiest table.",
-			primary, delay.Round(time.Microsecond)))
+		lines = append(lines, fmt.Sprintf("%s delays commits by %s, so that a replica can catch up within %s. Its log names the busiest table.",
+			primary, delay.Round(time.Microsecond), catchUpBound(&c.Spec)))
 	}
 	return strings.Join(lines, "\n")
+}
+
+// catchUpBound returns the bound of flow control, and the field that it comes from.
+func catchUpBound(s *mysqlv1.MySQLClusterSpec) string {
+	if bound := s.Failover.MaxCatchUpTime; bound != nil {
+		return bound.Duration.String() + " (spec.failover.maxCatchUpTime)"
+	}
+	return validation.DefaultCatchUpTime(s).String() + " (the default bound, which follows spec.switchover.timeout)"
 }
 
 // lagRemedies says what to do about the causes that status.instances[].why can name, or returns "" if no replica lags.

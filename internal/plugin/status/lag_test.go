@@ -40,7 +40,9 @@ func TestStatusShowsCatchUpTime(t *testing.T) {
 			[]string{"orders-2 is", "delays commits"},
 		},
 		"while commits are delayed": {
-			map[string]string{"orders-0": fmt.Sprintln(commitDelayMetric, 0.0125)}, []string{"orders-0 delays commits by 12.5ms"}, nil,
+			map[string]string{"orders-0": fmt.Sprintln(commitDelayMetric, 0.0125)},
+			[]string{"orders-0 delays commits by 12.5ms", "within 5s (the default bound"},
+			nil,
 		},
 		"with older managers": {
 			map[string]string{"orders-1": fmt.Sprintln(lagMetric, 130)}, []string{"- - node2", "orders-1 is 2m10s behind the primary."}, nil,

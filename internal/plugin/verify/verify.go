@@ -101,10 +101,12 @@ func (o *options) run(ctx context.Context, s cli.Session, c *mysqlv1.MySQLCluste
 		if statusOf(now).Answered == r.ID || isReplaced(now, r) {
 			return isSettled(now), nil
 		}
-		show(progress(now))
+		show(progress(now, c, r))
 		return false, nil
 	})
 	switch {
+	case ctx.Err() != nil:
+		return fmt.Errorf("interrupted, but the comparison continues; see its result with `%s`", cli.CommandOn(c, "status"))
 	case err != nil:
 		return fmt.Errorf("stopped waiting, but the comparison continues; see its result with `%s`: %w", cli.CommandOn(c, "status"), err)
 	case statusOf(latest).Answered != r.ID:
@@ -123,14 +125,21 @@ func isSettled(c *mysqlv1.MySQLCluster) bool {
 	return (cli.Condition(c, mysqlv1.ConditionReplicasVerified).Status == metav1.ConditionFalse) == (len(c.Status.Differences()) > 0)
 }
 
-func progress(c *mysqlv1.MySQLCluster) (message, stage string) {
+// progress omits the percentage while it is that of the pass in the background, which a request begins again.
+func progress(c, requested *mysqlv1.MySQLCluster, r mysqlv1.VerifyRequest) (message, stage string) {
 	if available := cli.Condition(c, mysqlv1.ConditionAvailable); available.Status != metav1.ConditionTrue {
 		return "Waiting for the primary: " + cli.TerminalText(available.Message), ""
 	}
-	if percent := statusOf(c).Percent; percent != nil {
-		return fmt.Sprintf("Comparing: %d%%", *percent), "comparing"
+	message = "Comparing"
+	if percent := statusOf(c).Percent; percent != nil && r.Table == "" && !ptr.Equal(percent, statusOf(requested).Percent) {
+		message += fmt.Sprintf(": %d%%", *percent)
 	}
-	return "Comparing.", ""
+	for _, i := range c.Status.Instances {
+		if i.Why != "" {
+			message += "; " + i.Name + " may be postponed: " + cli.TerminalText(i.Why)
+		}
+	}
+	return message, "comparing"
 }
 
 // report prints the result. before are the differences at the time of the request.

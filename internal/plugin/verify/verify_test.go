@@ -68,3 +68,24 @@ func TestVerifyFailsUnlessEverythingWasEqual(t *testing.T) {
 		})
 	}
 }
+
+func TestProgressIsThatOfTheRequest(t *testing.T) {
+	at := func(percent int32, why string) *mysqlv1.MySQLCluster {
+		c := plugintest.Healthy()
+		c.Status.Verification, c.Status.Instances[1].Why = &mysqlv1.VerificationStatus{Percent: &percent}, why
+		return c
+	}
+	for _, c := range []struct {
+		now         *mysqlv1.MySQLCluster
+		table, want string
+	}{
+		{at(40, ""), "", "Comparing"},
+		{at(9, ""), "", "Comparing: 9%"},
+		{at(41, ""), "t", "Comparing"},
+		{at(40, "it lags"), "t", "Comparing; orders-1 may be postponed: it lags"},
+	} {
+		if got, _ := progress(c.now, at(40, ""), mysqlv1.VerifyRequest{Table: c.table}); got != c.want {
+			t.Errorf("the progress is %q, want %q", got, c.want)
+		}
+	}
+}
