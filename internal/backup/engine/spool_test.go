@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -30,7 +31,7 @@ func TestConcurrentSpoolDeliversEverythingWhileItIsWritten(t *testing.T) {
 		close(arrived)
 		<-written // a pipe would block the writer here
 		tail, second := io.ReadAll(from)
-		got = append(head, tail...)
+		got = slices.Concat(head, tail)
 		return errors.Join(first, second)
 	}))
 	if string(got) != "head"+rest {

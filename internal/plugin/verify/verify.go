@@ -125,7 +125,8 @@ func isSettled(c *mysqlv1.MySQLCluster) bool {
 	return (cli.Condition(c, mysqlv1.ConditionReplicasVerified).Status == metav1.ConditionFalse) == (len(c.Status.Differences()) > 0)
 }
 
-// progress omits the percentage while it is that of the pass in the background, which a request begins again.
+// progress omits the percentage while it is that of the pass in the background, which a request begins again. It
+// names the problems of the instances, because one that lags is postponed.
 func progress(c, requested *mysqlv1.MySQLCluster, r mysqlv1.VerifyRequest) (message, stage string) {
 	if available := cli.Condition(c, mysqlv1.ConditionAvailable); available.Status != metav1.ConditionTrue {
 		return "Waiting for the primary: " + cli.TerminalText(available.Message), ""
@@ -136,7 +137,7 @@ func progress(c, requested *mysqlv1.MySQLCluster, r mysqlv1.VerifyRequest) (mess
 	}
 	for _, i := range c.Status.Instances {
 		if i.Why != "" {
-			message += "; " + i.Name + " may be postponed: " + cli.TerminalText(i.Why)
+			message += "; " + i.Name + ": " + cli.TerminalText(i.Why)
 		}
 	}
 	return message, "comparing"

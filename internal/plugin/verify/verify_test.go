@@ -82,7 +82,7 @@ func TestProgressIsThatOfTheRequest(t *testing.T) {
 		{at(40, ""), "", "Comparing"},
 		{at(9, ""), "", "Comparing: 9%"},
 		{at(41, ""), "t", "Comparing"},
-		{at(40, "it lags"), "t", "Comparing; orders-1 may be postponed: it lags"},
+		{at(40, "it lags"), "t", "Comparing; orders-1: it lags"},
 	} {
 		if got, _ := progress(c.now, at(40, ""), mysqlv1.VerifyRequest{Table: c.table}); got != c.want {
 			t.Errorf("the progress is %q, want %q", got, c.want)
