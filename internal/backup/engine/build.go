@@ -90,6 +90,9 @@ func (w *restoration) restoreBase(ctx context.Context, base plan.Manifest, varia
 
 func (w *restoration) download(ctx context.Context, backup plan.Manifest, consume func(context.Context, io.Reader) error) error {
 	return pipe(ctx, func(ctx context.Context, to io.Writer) error {
-		return w.repo.Read(ctx, backup, io.MultiWriter(to, progressWriter{w.Report}))
-	}, consume)
+		return w.repo.Read(ctx, backup, to)
+	}, func(ctx context.Context, from io.Reader) error {
+		// The progress is counted here, because one part of a dump can take minutes to load.
+		return consume(ctx, io.TeeReader(from, progressWriter{w.Report}))
+	})
 }
