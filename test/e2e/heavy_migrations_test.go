@@ -51,8 +51,9 @@ func upgradesAndReturns(t *testing.T, earlier, later string) {
 			}
 		}
 		l.app.write(t, "UPDATE sites SET id = 3")
-		// After the return all instances are clones of one, so their rows are compared now.
-		install(t, c).shows(t, []string{"Every replica has the primary's"}, "verify", "--timeout", heavyTimeout.String())
+		// After the return all instances are clones of one, so their rows are compared now. Each step of that waits for
+		// the replicas, which lag on a slow machine.
+		install(t, c).shows(t, []string{"Every replica has the primary's"}, "verify", "--timeout", (3 * heavyTimeout).String())
 		back := failsNoRequest(t, clients, func() { returnTo(t, upgraded, earlier) })
 		t.Logf("the write gap of the return was %s, and that of the switchover %s", back, switchover)
 		failsNoRequest(t, clients, func() { runsVersion(t, upgraded, earlier, 1) })
