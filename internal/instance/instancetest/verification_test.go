@@ -287,12 +287,20 @@ func hotRows(v *verifier) {
 	v.fillTable("pair", "(z INT NOT NULL UNIQUE, a INT NOT NULL UNIQUE, n INT)", "i, -i, 0", 50)
 	stop := v.keepWriting("UPDATE pair SET n = n + 1 WHERE z = 7", "UPDATE hot SET n = n + 1 WHERE id = 7", "UPDATE hot SET n = 1 - n WHERE id = 1500",
 		"INSERT INTO hot (n) VALUES (0)", "UPDATE heap SET n = 1 - n WHERE id = 1", "CREATE TABLE IF NOT EXISTS brief (id INT PRIMARY KEY)", "DROP TABLE IF EXISTS brief")
+	verify := func() *wire.VerificationReport {
+		r := v.verify("", "")
+		// On a slow machine, each attempt may meet the creation or the removal of that table.
+		if r.GetIncomplete() == "table `app`.`brief`: not compared (its definition keeps changing)" {
+			r.Incomplete = ""
+		}
+		return r
+	}
 	for range 2 {
-		v.expect(v.verify("", ""))
+		v.expect(verify())
 	}
 	v.plant("db-1", "UPDATE app.hot SET n = 5 WHERE id = 8", "DELETE FROM app.heap WHERE id = 9")
 	v.plant("db-2", "INSERT INTO app.hot VALUES (-1, 0)")
-	v.expect(v.verify("", ""), "db-1 table `app`.`hot`: other rows", "db-1 table `app`.`heap`: other rows", "db-2 table `app`.`hot`: other rows")
+	v.expect(verify(), "db-1 table `app`.`hot`: other rows", "db-1 table `app`.`heap`: other rows", "db-2 table `app`.`hot`: other rows")
 	v.t.Logf("the longest write took %s", stop())
 	v.forget("IF EXISTS hot", "heap", "pair", "brief")
 }
