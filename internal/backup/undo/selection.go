@@ -176,7 +176,7 @@ func (s *selection) addTable(ctx context.Context, source *sql.DB, name, final ta
 	}
 	t, err := tables.DescribeOwn(ctx, source, name)
 	if err == nil {
-		err = t.ReadSize(ctx, source)
+		err = tables.ReadSize(ctx, source, &t)
 	}
 	if err != nil {
 		return err

@@ -95,7 +95,7 @@ type column struct {
 func Describe(ctx context.Context, db Querier, name Name) (Table, error) {
 	t, err := describe(ctx, db, nil, name)
 	if err == nil {
-		err = t.ReadSize(ctx, db)
+		err = ReadSize(ctx, db, &t)
 	}
 	return t, err
 }
@@ -159,7 +159,7 @@ func parseColumns(rows [][]string, statement string) (columns []column) {
 }
 
 // ReadSize sets DataBytes and IndexBytes.
-func (t *Table) ReadSize(ctx context.Context, db Querier) error {
+func ReadSize(ctx context.Context, db Querier, t *Table) error {
 	row, err := QueryRow(ctx, db, `SELECT DATA_LENGTH, INDEX_LENGTH FROM information_schema.TABLES
 		WHERE TABLE_SCHEMA = ? AND TABLE_NAME = ?`, t.Name.Database, t.Name.Table)
 	if err != nil {

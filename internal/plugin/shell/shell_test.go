@@ -234,7 +234,7 @@ func stopsAtAnInterruption(t *testing.T, s shellServer) {
 			return s.Tool.Exec(call, flags, pod, p)
 		}
 		p.Command, p.Out, p.ErrOut = append(p.Command, "--unbuffered"), writerFunc(interrupt), io.Discard
-		inPod.Go(func() { _ = s.Tool.Exec(t.Context(), flags, pod, p) }) // the client fails when its session is killed
+		inPod.Go(func() { _ = s.Tool.Exec(context.WithoutCancel(call), flags, pod, p) }) // it fails when its session is killed
 		<-call.Done()
 		return call.Err()
 	}
