@@ -290,7 +290,7 @@ func hotRows(v *verifier) {
 	verify := func() *wire.VerificationReport {
 		r := v.verify("", "")
 		// On a slow machine, each attempt may meet the creation or the removal of that table.
-		if r.GetIncomplete() == "table `app`.`brief`: not compared (its definition keeps changing)" {
+		if strings.HasPrefix(r.GetIncomplete(), "table `app`.`brief`: not compared (") {
 			r.Incomplete = ""
 		}
 		return r

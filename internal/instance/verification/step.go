@@ -24,6 +24,8 @@ const (
 	// stepTime is the duration at which the size of spans aims, and requestedStepTime that for a request.
 	stepTime          = 50 * time.Millisecond
 	requestedStepTime = 400 * time.Millisecond
+	// requestedSessionTime is how long a step of a request goes on with further objects.
+	requestedSessionTime = 2 * time.Second
 	// retryTime is how long a step repeats its parts, in addition to three times its first reading.
 	retryTime = 3 * time.Second
 	// failurePause follows a step that has settled nothing, so that its cause can pass.
@@ -82,7 +84,7 @@ func (l *leader) compareObjects(ctx context.Context, c *comparison, t *task) {
 	began := time.Now()
 	sessions := l.connect(ctx, t)
 	c.waited = time.Since(began)
-	for len(sessions) > 0 && l.compare(ctx, c, t, sessions) && t.scope == (scope{}) && time.Since(began) < t.Pace.stepTime() {
+	for len(sessions) > 0 && l.compare(ctx, c, t, sessions) && t.scope == (scope{}) && time.Since(began) < t.Pace.sessionTime() {
 		if t.At = t.replicas[0].scan(t.scope).At; !l.listed.advance(t) {
 			return
 		}
@@ -221,6 +223,14 @@ func (l *leader) noteMissing(c *comparison, t *task) {
 func (p pace) stepTime() time.Duration {
 	if p == requested {
 		return requestedStepTime
+	}
+	return stepTime
+}
+
+// sessionTime returns how long a step may begin further objects.
+func (p pace) sessionTime() time.Duration {
+	if p == requested {
+		return requestedSessionTime
 	}
 	return stepTime
 }
