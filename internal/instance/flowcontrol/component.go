@@ -31,7 +31,7 @@ const logInterval = 30 * time.Second
 func New(paths layout.Paths) component.Registration {
 	t := &throttle{service: newService(filepath.Join(paths.Run, boundFile)), gauge: prometheus.NewGauge(prometheus.GaugeOpts{
 		Name: "mysql_instance_commit_delay_seconds",
-		Help: "Delay that the primary adds to commits, so that a replica stays within spec.failover.maxCatchUpTime.",
+		Help: "Delay that the primary adds to commits, so that a replica stays within spec.failover.maxCatchUpTime or its default.",
 	})}
 	return component.Registration{
 		Name: "flowcontrol", Component: t, Collectors: []prometheus.Collector{t.gauge},
