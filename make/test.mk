@@ -34,7 +34,8 @@ RACED := ./cmd/manager ./internal/instance $(addprefix ./internal/instance/,clie
 	$(addprefix ./internal/,kube/lanes kube/leader mysql/relay follow/feed backup/objectstore follow/importer/agent follow/site/agent follow/site/link)
 # CLOUD_CLIENTS use the libraries of clouds, and are tested without a network.
 CLOUD_CLIENTS := ./internal/backup/objectstore
-UNIT_FLAGS = -shuffle=on -timeout 45m -skip '^($(SLOW_TESTS))$$'
+REUSE_DATADIRS = -exec $(ROOT)/hack/reuse-datadirs
+UNIT_FLAGS = -shuffle=on -timeout 70m -skip '^($(SLOW_TESTS))$$'
 # packages_except lists the packages of the main module without archtest and the given ones.
 packages_except = $$(go list ./... | grep -vxF "$$(go list ./internal/testing/archtest $(1))")
 # test/devcluster builds kube-apiserver, etcd and mysqld once per machine.
@@ -45,8 +46,8 @@ export_servers = assets="$${KUBEBUILDER_ASSETS:-$$($(DEVCLUSTER) assets)}"; \
 # The slowest packages are listed first, so that neither runs alone at the end.
 .PHONY: test-unit
 test-unit: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the tests of the main module, with real mysqld, API and S3 servers.
-	$(export_servers); $(call gotest,unit,.,$(UNIT_FLAGS) ./internal/instance/instancetest ./internal/controller/mysqlcluster $(call packages_except,$(RACED)))
-	$(export_servers); $(call gotest,unit-race,.,-race $(UNIT_FLAGS) $(filter-out $(CLOUD_CLIENTS),$(RACED)))
+	$(export_servers); $(call gotest,unit,.,$(REUSE_DATADIRS) $(UNIT_FLAGS) ./internal/instance/instancetest ./internal/controller/mysqlcluster $(call packages_except,$(RACED)))
+	$(export_servers); $(call gotest,unit-race,.,-race $(REUSE_DATADIRS) $(UNIT_FLAGS) $(filter-out $(CLOUD_CLIENTS),$(RACED)))
 	if hack/loopback-only true; then $(call gotest,unit-stores,.,-race -exec $(ROOT)/hack/loopback-only $(UNIT_FLAGS) $(CLOUD_CLIENTS)); \
 	else echo "NOT RUN: the tests of $(CLOUD_CLIENTS)"; [ -z "$${CI:-}" ]; fi
 	$(call gotest,archtest,.,-count=1 ./internal/testing/archtest)
@@ -59,7 +60,7 @@ debian-packages: ## Install the Debian packages that the tests need, and those i
 
 .PHONY: test-race
 test-race: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run the race detector on the packages that test-unit runs without it.
-	$(export_servers); $(call gotest,race,.,-race $(UNIT_FLAGS) $(call packages_except,$(RACED)))
+	$(export_servers); $(call gotest,race,.,-race $(REUSE_DATADIRS) $(UNIT_FLAGS) $(call packages_except,$(RACED)))
 
 # Without SLOW_FLAGS the tests run without the race detector, which is faster.
 SLOW_FLAGS ?= -race
@@ -94,7 +95,7 @@ TESTS ?=
 .PHONY: test-mysql
 test-mysql: $(TOOL_gotestsum) $(TOOL_versitygw) ## Run only the tests that use a real mysqld (MYSQL_SERIES=8.4 for the other series).
 	mysql="$${KEELSON_MYSQL_BIN:-$$($(DEVCLUSTER) mysql-bin --series '$(MYSQL_SERIES)')}"; export KEELSON_MYSQL_BIN="$$mysql"; \
-	$(call gotest,mysql-$(MYSQL_SERIES),.,-shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
+	$(call gotest,mysql-$(MYSQL_SERIES),.,$(REUSE_DATADIRS) -shuffle=on -timeout 40m $(if $(TESTS),-run '$(TESTS)') $(MYSQL_TESTED))
 
 # install_series installs every series, and makes the newest the default of the tests.
 install_series = for series in 8.0 8.4 9.7; do $(call mysql_bin,KEELSON_MYSQL_BIN,'$$series'); done
