@@ -68,7 +68,7 @@ func TestUpgradeTo97KeepsNativeForeignKeys(t *testing.T) {
 	w.openAll()
 	w.clone("db-1")
 	w.grow("db-1")
-	w.must(w.inOneSession("db-1", "SET sql_log_bin = 0", "SET GLOBAL super_read_only = 0", forgetNativeKeys))
+	w.plant("db-1", forgetNativeKeys)
 	w.restartWith("db-1", next, func(*wire.VersionOrder) {})
 	w.await("db-1", "it runs the new version", func(s *wire.Snapshot) bool {
 		return s.GetMarker().GetVersion() == "9.7.4" && s.GetServer() != nil

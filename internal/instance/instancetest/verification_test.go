@@ -80,17 +80,20 @@ func (v *verifier) expect(r *wire.VerificationReport, want ...string) {
 	}
 }
 
-// tryPlant runs statements on one instance only. The manager soon sets super_read_only again.
+// tryPlant runs statements on one instance only. The manager soon sets super_read_only again, so a statement is
+// repeated until it has run once.
 func (w *world) tryPlant(name string, statements ...string) (err error) {
 	w.t.Helper()
 	w.eventually(name+" has caught up", func() bool {
 		const executed = "SELECT @@GLOBAL.gtid_executed"
 		return set(w.admin(name).query(executed)).Contains(set(w.admin(w.ha.primary).query(executed)))
 	})
-	w.eventually(name+" accepts a statement", func() bool {
-		err = w.inOneSession(name, append([]string{"SET sql_log_bin = 0, foreign_key_checks = 0", "SET GLOBAL super_read_only = 0"}, statements...)...)
-		return err == nil || !strings.Contains(err.Error(), "super-read-only")
-	})
+	for i := 0; err == nil && i < len(statements); i++ {
+		w.eventually(name+" accepts a statement", func() bool {
+			err = w.inOneSession(name, "SET sql_log_bin = 0, foreign_key_checks = 0", "SET GLOBAL super_read_only = 0", statements[i])
+			return err == nil || !strings.Contains(err.Error(), "super-read-only")
+		})
+	}
 	return err
 }
 
