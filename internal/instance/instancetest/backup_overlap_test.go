@@ -26,10 +26,12 @@ func TestBackupUploadsDuringTheClone(t *testing.T) {
 	w := newWorld(t, 1)
 	w.build(1)
 	w.script("db-0", `USE app; SET cte_max_recursion_depth = 4000;
-		CREATE TABLE cold (id INT PRIMARY KEY, n INT, v VARBINARY(7000)); CREATE TABLE hot LIKE cold;
+		CREATE TABLE cold (id INT PRIMARY KEY, n INT, v VARBINARY(7000)) STATS_AUTO_RECALC = 0; CREATE TABLE hot LIKE cold;
 		INSERT INTO cold WITH RECURSIVE s (i) AS (SELECT 1 UNION ALL SELECT i + 1 FROM s WHERE i < 3000)
 			SELECT i, 0, REPEAT(RANDOM_BYTES(70), 100) FROM s;
 		INSERT INTO hot SELECT * FROM cold;`)
+	// The tables must be old in terms of redo, or a background write of InnoDB during a clone makes them count as busy.
+	w.script("db-0", "USE app; CREATE TABLE later LIKE cold; INSERT INTO later SELECT * FROM cold; DROP TABLE later")
 	o := overlapping{w.tasks()}
 	w.runScenarios([]scenario{
 		{"a failed check leaves nothing", func(*world) { o.checkFails() }},
@@ -55,12 +57,27 @@ func (o overlapping) backUp(id, stage string, during func()) task.Status {
 	t := o.base
 	t.Kind, t.Backup = task.KindBackup, &task.Backup{ID: id, Method: plan.Physical, Donors: []string{"db-0"}}
 	runner := o.runner(t)
+	ctx, reached, ended := o.w.t.Context(), make(chan struct{}), make(chan struct{})
+	paused, resume := context.WithCancel(ctx)
+	defer resume()
+	pause := sync.OnceFunc(func() { close(reached); <-paused.Done() })
 	runner.Log = funcr.New(func(_, line string) {
 		if strings.Contains(line, `"stage"="`+stage+`"`) {
-			during()
+			pause()
 		}
 	}, funcr.Options{})
-	_ = runTask(o.w.t.Context(), runner) // the status has the error
+	go func() {
+		defer close(ended)
+		_ = runTask(ctx, runner) // the status has the error
+	}()
+	select {
+	case <-reached:
+		during() // it may fail the test, which only this goroutine can do
+		resume()
+		<-ended
+	case <-ended:
+		o.w.t.Fatalf("the backup has ended before the stage %s: %+v", stage, runner.Report.Status())
+	}
 	return runner.Report.Status()
 }
 
