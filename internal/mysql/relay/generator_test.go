@@ -12,6 +12,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/keelson-dev/mysql-operator/internal/mysql/protocol"
 )
@@ -247,7 +248,7 @@ func (r *router) load() (sum int) {
 
 // beginBriefDrain is beginDrain with the next instance as a target, and is aborted if the session is in a transaction.
 func (r *router) beginBriefDrain() (finish func()) {
-	ctx, cancel := context.WithTimeout(r.t.Context(), 5*shortIdle)
+	ctx, cancel := context.WithCancel(r.t.Context())
 	r.SetTargets(r.next)
 	from, done := r.current, make(chan error, 1)
 	go func() {
@@ -255,6 +256,7 @@ func (r *router) beginBriefDrain() (finish func()) {
 		done <- ctx.Err()
 	}()
 	r.awaitAsked(from)
+	time.AfterFunc(5*shortIdle, cancel) // a slow machine may take longer than this to ask
 	return func() {
 		defer cancel()
 		if <-done == nil {
