@@ -168,7 +168,7 @@ metadata:
     categories: Database
     certified: "false"
     containerImage: ghcr.io/keelson-dev/mysql-operator:v0.6.0
-    createdAt: "2026-12-26T00:00:00Z"
+    createdAt: "2027-01-10T00:00:00Z"
     description: Replicated MySQL on Kubernetes that loses no acknowledged write when
       the primary is lost.
     features.operators.openshift.io/cnf: "false"

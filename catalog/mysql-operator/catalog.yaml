@@ -1618,7 +1618,7 @@ relatedImages:
   name: manager
 schema: olm.bundle
 ---
-image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39973d568d2b5389e40b7bc0a180861db188b1bed7820d6ef238fd8cef1724b4
+image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:db768f48be4f631d83455bc98c69e6c91629d076a33d69ee27fcf2ecf3e75410
 name: keelson-mysql-operator.v0.6.0
 package: keelson-mysql-operator
 properties:
@@ -1835,7 +1835,7 @@ properties:
       categories: Database
       certified: "false"
       containerImage: ghcr.io/keelson-dev/mysql-operator:v0.6.0
-      createdAt: "2026-12-26T00:00:00Z"
+      createdAt: "2027-01-10T00:00:00Z"
       description: Replicated MySQL on Kubernetes that loses no acknowledged write
         when the primary is lost.
       features.operators.openshift.io/cnf: "false"
@@ -3209,7 +3209,7 @@ properties:
       name: Keelson
       url: https://github.com/keelson-dev
 relatedImages:
-- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:39973d568d2b5389e40b7bc0a180861db188b1bed7820d6ef238fd8cef1724b4
+- image: ghcr.io/keelson-dev/mysql-operator-bundle@sha256:db768f48be4f631d83455bc98c69e6c91629d076a33d69ee27fcf2ecf3e75410
   name: ""
 - image: docker.io/library/mysql:9.7.4
   name: mysql-9-7-4

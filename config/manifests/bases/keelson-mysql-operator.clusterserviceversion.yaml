@@ -6,7 +6,7 @@ metadata:
   name: keelson-mysql-operator.v0.0.0
   annotations:
     # The release date. The generator would write the current time, so the bundle would not be reproducible.
-    createdAt: "2026-12-26T00:00:00Z"
+    createdAt: "2027-01-10T00:00:00Z"
     capabilities: Auto Pilot
     categories: Database
     certified: "false"

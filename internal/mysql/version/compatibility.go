@@ -58,10 +58,7 @@ func Releases() []Release {
 		{"later 8.0.x", EvidenceNone},
 	}
 	return []Release{
-		{
-			Version: "0.6.0", Kubernetes: kubernetes, Replaces: []Edge{{"0.5.0", EvidenceNone}},
-			MySQL: []Tried{{"9.7.x", EvidenceNone}, {"8.4.x", EvidenceNone}, {"8.0.32 and later", EvidenceNone}},
-		},
+		{Version: "0.6.0", Kubernetes: kubernetes, MySQL: mysql, Replaces: []Edge{{"0.5.0", EvidenceRun}}},
 		{Version: "0.5.0", Kubernetes: kubernetes, MySQL: mysql},
 	}
 }

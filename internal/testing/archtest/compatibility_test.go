@@ -21,16 +21,16 @@ const platforms = `
 
 | Component | Status |
 |---|---|
-| MySQL 9.7 from Debian, with all end-to-end tests | **tested** |
+| MySQL 9.7 from Debian, with the end-to-end tests of CI and of the release check, and on 0.5.0 with all | **tested** |
 | MySQL 8.0 and 8.4 from conda-forge, with the end-to-end tests of upgrades | **tested** |
 | The official MySQL image. The operator needs only mysqld, mysql, mysqldump, sh and cat on PATH, usable by any non-root user | *not tested* |
 | The CRDs and samples on a Kubernetes 1.30.3 API server | **tested** |
 | cgroup v1 | **tested** |
 | cgroup v2 on Linux 6.1 in QEMU: the instance manager and mysqld, without Kubernetes | **tested** |
 | cgroup v2: the failover after an OOM kill of the whole container | imitated |
-| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, the upgrade to 0.5.0, removal and reinstallation under load | **tested** |
+| OLM 0.46.0 with opm 1.73.0 and operator-sdk 1.42.2: scorecard, installation, the upgrade to 0.6.0, removal and reinstallation under load | **tested** |
 | OLM v1 | *not tested* |
-| Helm 4.3: installation, and the upgrade to 0.5.0 and its rollback under load | **tested** |
+| Helm 4.3: installation, and the upgrade to 0.6.0 and its rollback under load | **tested** |
 | Webhook certificates from cert-manager 1.21.1 | checked manually |
 | IPv6, another cluster domain and default-deny policies, with backups, restores, an import, a standby, users and the router | **tested** |
 | OpenShift: assigned UIDs and the enforcement of owner references | imitated |
