@@ -57,7 +57,7 @@ func (r *Rewriter) CopyBody(to io.Writer) error {
 func (r *Rewriter) consume(size int) error {
 	s := &r.dump.stream
 	kind, _, _ := s.peek() // readBody has buffered the header
-	if kind != eventQuery && kind != eventTableMap && kind != eventPayload {
+	if kind != eventQuery && kind != eventTableMap && kind != eventPayload && !hasRows(kind) {
 		return s.copyEvent(r.to, size)
 	}
 	sum, rewrite := crc32.NewIEEE(), r.rewrite
@@ -106,6 +106,8 @@ func (r *Rewriter) rewrite(event *io.LimitedReader) error {
 		return r.rewriteQuery(start, event)
 	case start[typeOffset] == eventTableMap:
 		start = r.editTableMap(start)
+	case hasRows(eventType(start[typeOffset])):
+		preventCascades(start)
 	}
 	return r.send(start, event)
 }
@@ -127,6 +129,19 @@ func (r *Rewriter) editTableMap(event []byte) []byte {
 		return slices.Concat(head, []byte{byte(len(edited))}, []byte(edited), c.data) //nolint:gosec // a short name
 	}
 	return event
+}
+
+func hasRows(kind eventType) bool {
+	return kind == eventWrite || kind == eventUpdate || kind == eventDelete || kind == eventPartialUpdate
+}
+
+// preventCascades turns off the foreign keys for a row event whose server has logged the cascaded rows too. InnoDB's
+// own cascades would change further rows: for a REPLACE on a parent, it deletes children that the source has kept.
+func preventCascades(event []byte) {
+	const flags, noForeignKeyChecks, useSQLForeignKeys = headerSize + tableIDSize, 1 << 1, 1 << 4
+	if len(event) > flags && event[flags]&useSQLForeignKeys != 0 {
+		event[flags] |= noForeignKeyChecks
+	}
 }
 
 func (r *Rewriter) rewriteQuery(start []byte, rest *io.LimitedReader) error {

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/accounts"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/version"
 )
 
@@ -89,6 +90,10 @@ func tableBlockers(s Source, c Cluster) (f findings) {
 	_, size := s.tables(func(Table) bool { return true })
 	needed := size + size/5 + overhead
 	f.addIf(needed > c.VolumeBytes, "the source has %d MiB of tables; set spec.storage.size to at least %dGi", size>>20, needed>>30+1)
+	f.addIf(s.Cascades && s.Variables[mycnf.NativeKeys] == "OFF" && c.setting(mycnf.NativeKeys, "") == "",
+		"foreign keys would cascade differently: in the cluster, REPLACE on a parent deletes its children, and the binlog lacks cascaded "+
+			`rows; set %s in spec.mysql.config to "ON" if no client relies on the source's behavior, or to "OFF" to keep it, `+
+			"with which MySQL 9.7.4 can leave orphans", mycnf.NativeKeys)
 	return append(f, EngineBlockers(s.Tables)...)
 }
 

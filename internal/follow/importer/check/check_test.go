@@ -45,6 +45,7 @@ func TestEachBlockerNamesItsRemedy(t *testing.T) {
 		"initdb.owner":                func(s *Source, _ *Cluster) { s.Accounts[0].User = "app" },
 		`mysql_native_password: "ON"`: func(s *Source, _ *Cluster) { s.Accounts[0].Plugin = accounts.NativePlugin },
 		`partial_revokes: "ON"`:       func(s *Source, _ *Cluster) { s.Variables["partial_revokes"] = "ON" },
+		`or to "OFF" to keep it`:      func(s *Source, _ *Cluster) { s.Cascades, s.Variables["innodb_native_foreign_keys"] = true, "OFF" },
 		"method to Auto":              func(s *Source, c *Cluster) { s.ClonePlugin, c.Method = false, Clone },
 	} {
 		s, c := fit()

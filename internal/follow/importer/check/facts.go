@@ -40,6 +40,8 @@ type Source struct {
 	// Definers are the quoted names of those that views and stored programs have.
 	Definers      []string
 	EnabledEvents bool
+	// Cascades is true if a foreign key changes or deletes child rows.
+	Cascades bool
 	// PlainClients are the users that are connected without TLS.
 	PlainClients []string
 	Clocks       Clocks

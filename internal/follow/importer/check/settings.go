@@ -18,7 +18,7 @@ const behaviors = `activate_all_roles_on_login=OFF auto_increment_increment=1 au
 	automatic_sp_privileges=ON character_set_server=utf8mb4 collation_server=utf8mb4_0900_ai_ci completion_type=NO_CHAIN
 	cte_max_recursion_depth=1000 enable_cascade_triggers=OFF explicit_defaults_for_timestamp=ON group_concat_max_len=1024
 	innodb_autoinc_lock_mode=2 innodb_default_row_format=dynamic innodb_ft_enable_stopword=ON innodb_rollback_on_timeout=OFF
-	innodb_native_foreign_keys=ON innodb_strict_mode=ON mandatory_roles= max_execution_time=0 max_points_in_geometry=65536 max_sort_length=1024
+	innodb_strict_mode=ON mandatory_roles= max_execution_time=0 max_points_in_geometry=65536 max_sort_length=1024
 	max_sp_recursion_depth=0 regexp_stack_limit=8000000 regexp_time_limit=32 restrict_fk_on_non_standard_key=ON
 	sql_generate_invisible_primary_key=OFF sql_require_primary_key=OFF transaction_isolation=REPEATABLE-READ
 	updatable_views_with_limit=YES windowing_use_high_precision=ON

@@ -64,6 +64,7 @@ func TestFollowedStatementsHaveTheEffectThatTheyHadOnTheSource(t *testing.T) {
 			r.keepsLocalTimes(t, replica)
 			r.runLines(t, "administration.sql")
 			r.convertsDDL(t, replica)
+			r.cascadesAsTheSourceDid(t, replica)
 			if differing := r.verify(t); len(differing) > 0 {
 				t.Errorf("the comparison finds %+v", differing)
 			}
@@ -119,6 +120,17 @@ func (r *rig) convertsDDL(t *testing.T, replica *sql.DB) {
 		"SELECT * FROM shop.child1", "SELECT * FROM shop.hits", "SELECT * FROM MySQL.t")
 }
 
+// With its default, MySQL 9.7 keeps the children of a replaced parent, which InnoDB's own cascades would delete.
+func (r *rig) cascadesAsTheSourceDid(t *testing.T, replica *sql.DB) {
+	t.Helper()
+	r.source.Exec(t, `USE shop; CREATE TABLE owners (id INT PRIMARY KEY, n INT);
+		CREATE TABLE pets (id INT PRIMARY KEY, owner INT, FOREIGN KEY (owner) REFERENCES owners (id) ON DELETE CASCADE ON UPDATE CASCADE);
+		CREATE TABLE cars (id INT PRIMARY KEY, owner INT, FOREIGN KEY (owner) REFERENCES owners (id) ON DELETE SET NULL ON UPDATE SET NULL);
+		INSERT INTO owners VALUES (1, 0), (2, 0), (3, 0), (4, 0); INSERT INTO pets SELECT id, id FROM owners; INSERT INTO cars SELECT * FROM pets;
+		REPLACE INTO owners VALUES (1, 1); DELETE FROM owners WHERE id = 2; UPDATE owners SET id = 30 WHERE id = 3`)
+	r.expectAsOnSource(t, replica, "SELECT * FROM shop.owners ORDER BY id", "SELECT * FROM shop.pets ORDER BY id", "SELECT * FROM shop.cars ORDER BY id")
+}
+
 func (r *rig) endsWithTheAccounts(t *testing.T) {
 	t.Helper()
 	if report := r.step(t, mysqlv1.ImportFencing); !report.Done {
@@ -161,6 +173,22 @@ func TestImportNeitherGuessesNorSkips(t *testing.T) {
 	must(t, tables.Exec(t.Context(), r.primary(), "STOP REPLICA", "SET GLOBAL super_read_only = OFF", "CREATE DATABASE unlogged", "START REPLICA"))
 	r.source.Exec(t, "RENAME TABLE shop.marks TO mysql.marks")
 	expectText(t, r.awaitFailure(t), "both an imported table and one in mysql")
+}
+
+func TestImportAsksHowForeignKeysShouldCascade(t *testing.T) {
+	r := newRig(t, legacy.Start(t, legacy.Options{Bin: mysqld.BinOf(t, "9.7.4")}))
+	delete(r.task.Import.Config, mycnf.NativeKeys)
+	asks := func() bool {
+		return strings.Contains(fmt.Sprint(r.run(t, task.KindImportCheck).Blockers), mycnf.NativeKeys)
+	}
+	r.source.Exec(t, "CREATE DATABASE shop; CREATE TABLE shop.staff (id INT PRIMARY KEY, boss INT REFERENCES shop.staff (id))")
+	if asks() {
+		t.Error("a foreign key that does not cascade is a blocker")
+	}
+	r.source.Exec(t, "CREATE TABLE shop.desks (id INT PRIMARY KEY, staff INT REFERENCES shop.staff (id) ON DELETE SET NULL)")
+	if !asks() {
+		t.Error("a foreign key that cascades is no blocker")
+	}
 }
 
 func (r *rig) awaitFailure(t *testing.T) (cause string) {

@@ -31,7 +31,8 @@ func (r *rig) followWithMembers(t *testing.T) *sql.DB {
 		server, err := r.job.Programs.Start(t.Context(), filepath.Join(dir, id), slices.Concat(flags, []string{
 			"--server-id=" + id, "--log-bin=binlog", "--log-replica-updates", "--sync-binlog=0", "--innodb-flush-method=nosync",
 			"--disabled-storage-engines=MyISAM,MRG_MyISAM,BLACKHOLE,FEDERATED,ARCHIVE,MEMORY,CSV", "--innodb-strict-mode=ON",
-			"--loose-restrict-fk-on-non-standard-key=ON", "--default-time-zone=" + r.task.Import.Config[mycnf.TimeZone],
+			"--loose-restrict-fk-on-non-standard-key=ON", "--loose-innodb-native-foreign-keys=ON",
+			"--default-time-zone=" + r.task.Import.Config[mycnf.TimeZone],
 		})...)
 		must(t, err)
 		t.Cleanup(server.Kill)

@@ -24,6 +24,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/check"
 	"github.com/keelson-dev/mysql-operator/internal/follow/importer/control"
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/tables"
 	"github.com/keelson-dev/mysql-operator/internal/pki"
 	"github.com/keelson-dev/mysql-operator/internal/task"
@@ -77,7 +78,8 @@ func newRig(t *testing.T, from *legacy.Server) *rig {
 		External: &task.External{Host: from.Host, Port: from.Port, PasswordFile: dir + "/password", SSLMode: "PREFERRED"},
 		Import: &task.Import{
 			UserFile: dir + "/username", ImporterPasswordFile: dir + "/other", VolumeBytes: 1 << 40,
-			Config: map[string]string{"mysql_native_password": "ON"}, AcceptDifferences: []string{check.SessionTimeZone},
+			Config:            map[string]string{"mysql_native_password": "ON", mycnf.NativeKeys: "ON"},
+			AcceptDifferences: []string{check.SessionTimeZone},
 		},
 		Restore: &task.Restore{Port: mysqld.FreePort(t), OwnerPasswordFile: dir + "/other"},
 	}

@@ -111,6 +111,8 @@ func (s *Server) inspectObjects(ctx context.Context, f *check.Source) error {
 	}
 	f.ClonePlugin = len(list(`SELECT 1 FROM information_schema.PLUGINS WHERE PLUGIN_NAME = 'clone' AND PLUGIN_STATUS = 'ACTIVE'`)) > 0
 	f.EnabledEvents = len(list(`SELECT 1 FROM information_schema.EVENTS WHERE STATUS = 'ENABLED' AND EVENT_SCHEMA`+content.UserSchemas)) > 0
+	f.Cascades = len(list(`SELECT 1 FROM information_schema.REFERENTIAL_CONSTRAINTS WHERE CONSTRAINT_SCHEMA`+content.UserSchemas+`
+		AND CONCAT(DELETE_RULE, UPDATE_RULE) REGEXP 'CASCADE|SET NULL' LIMIT 1`)) > 0
 	f.PlainClients = slices.DeleteFunc(list(`SELECT DISTINCT PROCESSLIST_USER FROM performance_schema.threads
 		WHERE CONNECTION_TYPE = 'TCP/IP' AND PROCESSLIST_USER <> ? ORDER BY 1`, s.Login.User), accounts.Omitted)
 	for _, from := range []string{
