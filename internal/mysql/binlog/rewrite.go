@@ -106,7 +106,7 @@ func (r *Rewriter) rewrite(event *io.LimitedReader) error {
 		return r.rewriteQuery(start, event)
 	case start[typeOffset] == eventTableMap:
 		start = r.editTableMap(start)
-	case hasRows(eventType(start[typeOffset])):
+	case hasRows(start[typeOffset]):
 		preventCascades(start)
 	}
 	return r.send(start, event)
