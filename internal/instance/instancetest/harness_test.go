@@ -198,7 +198,8 @@ func (n *node) start() {
 	defer func() { _ = out.Close() }() // the child has its own
 	self := n.binary()
 	n.cmd = exec.CommandContext(context.WithoutCancel(n.w.t.Context()), self)
-	n.cmd.Env = append(os.Environ(), envSetup+"="+file)
+	// A pod has the default garbage collector. A GOGC that is meant for the compiler would take memory from mysqld.
+	n.cmd.Env = append(os.Environ(), envSetup+"="+file, "GOGC=", "GOMEMLIMIT=")
 	n.cmd.Stdout, n.cmd.Stderr = out, out
 	// Kill the managers, and with them their servers, if the test process dies.
 	n.cmd.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
