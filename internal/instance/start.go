@@ -12,7 +12,6 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/instance/layout"
 	"github.com/keelson-dev/mysql-operator/internal/instance/marker"
 	"github.com/keelson-dev/mysql-operator/internal/instance/mysqld"
-	"github.com/keelson-dev/mysql-operator/internal/instance/pagecache"
 	"github.com/keelson-dev/mysql-operator/internal/instance/wire"
 	"github.com/keelson-dev/mysql-operator/internal/mysql"
 )
@@ -144,7 +143,7 @@ func (m *Manager) start(rec marker.Record) error {
 	m.recovery = nil
 	var check *recovery
 	if !rec.Clean {
-		pagecache.Settle(m.cfg.Paths.Datadir())
+		m.launcher.PrepareRecovery()
 		if elected {
 			check = &recovery{binlog: m.offline.binlog, substantial: m.offline.substantial}
 		}

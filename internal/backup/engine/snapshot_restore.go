@@ -14,6 +14,7 @@ import (
 	"github.com/keelson-dev/mysql-operator/internal/kube/naming"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/gtid"
 	"github.com/keelson-dev/mysql-operator/internal/mysql/mycnf"
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tablespace"
 	"github.com/keelson-dev/mysql-operator/internal/task"
 	"github.com/keelson-dev/mysql-operator/internal/task/tempserver"
 )
@@ -56,7 +57,10 @@ func (w *restoration) recoverVolume(ctx context.Context, base plan.Manifest) (gt
 	if err := errors.Join(w.clearVolume(), removeMatching(w.directory, "auto.cnf", "mysqld-auto.cnf", "relay.*")); err != nil {
 		return gtid.Set{}, err
 	}
-	// The binlog decides which prepared transactions are committed, and the doublewrite buffer repairs torn pages.
+	if _, err := tablespace.RepairTornPages(w.directory); err != nil {
+		return gtid.Set{}, err
+	}
+	// The binlog decides which prepared transactions are committed. InnoDB itself repairs a torn page that was new.
 	server, err := w.Programs.Start(ctx, w.directory, slices.Concat(tempserver.LoadFlags(), w.dataFlags(base.Variables),
 		[]string{"--innodb-doublewrite=ON", "--log-bin=binlog", "--log-bin-index=" + mycnf.BinlogIndex})...)
 	if err != nil {

@@ -140,6 +140,7 @@ func TestSnapshotOfOnlyInstanceIsExactWithoutAnArchive(t *testing.T) {
 	load := w.write()
 	snapshot := k.take("snap", "db-0", func() { load.progress(20) })
 	load.end()
+	w.tearSystemPage(filepath.Join(k.volumes, "snap", naming.DirDatadir))
 	if load.failures() > 0 {
 		t.Errorf("%d writes failed during the snapshot", load.failures())
 	}

@@ -3,11 +3,9 @@
 package pagecache
 
 import (
-	"io/fs"
 	"os"
-	"path/filepath"
-	"strings"
 
+	"github.com/keelson-dev/mysql-operator/internal/mysql/tablespace"
 	"github.com/keelson-dev/mysql-operator/internal/support/linux"
 )
 
@@ -21,15 +19,7 @@ func Settle(datadir string) {
 		_ = linux.SyncFileSystem(dir)
 		_ = dir.Close()
 	}
-	_ = filepath.WalkDir(datadir, func(path string, entry fs.DirEntry, err error) error { // mysqld reports unreadable files
-		if err == nil && entry.Type().IsRegular() && isTablespace(entry.Name()) {
-			drop(path)
-		}
-		return nil
-	})
-}
-
-func isTablespace(name string) bool {
-	extension := filepath.Ext(name)
-	return extension == ".ibd" || extension == ".ibu" || strings.HasPrefix(name, "undo_") || strings.HasPrefix(name, "ibdata")
+	for _, path := range tablespace.Files(datadir) {
+		drop(path)
+	}
 }
