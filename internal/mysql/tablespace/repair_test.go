@@ -16,20 +16,11 @@ import (
 
 const checksums = "CHECKSUM TABLE app.plain, app.small, app.sparse"
 
-// flush returns when InnoDB has written every page that was changed before, and has moved its checkpoint past them.
-const flush = `DELIMITER //
-	CREATE PROCEDURE flush_pages() BEGIN
-		DECLARE lsn BIGINT DEFAULT (SELECT VARIABLE_VALUE FROM performance_schema.global_status
-			WHERE VARIABLE_NAME = 'Innodb_redo_log_current_lsn');
-		WHILE lsn > (SELECT CAST(VARIABLE_VALUE AS SIGNED) FROM performance_schema.global_status
-			WHERE VARIABLE_NAME = 'Innodb_redo_log_checkpoint_lsn') DO SET @waited = SLEEP(0.05); END WHILE;
-	END //
-`
-
+// update changes rows and writes their pages. The server writes no others, which could take the slots of the copies.
 func update(t *testing.T, server *mysqld.Server, rows string) {
 	t.Helper()
 	server.Query(t, fmt.Sprintf(`USE app; UPDATE plain SET n = n + 1 WHERE %s; UPDATE small SET n = n + 1 WHERE %[1]s;
-		UPDATE sparse SET n = n + 1 WHERE %[1]s; CALL flush_pages()`, rows))
+		UPDATE sparse SET n = n + 1 WHERE %[1]s; FLUSH TABLES plain, small, sparse FOR EXPORT; UNLOCK TABLES`, rows))
 }
 
 // crashed returns a killed server whose doublewrite files have several versions of its pages, and its checksums.
@@ -40,15 +31,14 @@ func crashed(t *testing.T, pageSize string) (server *mysqld.Server, datadir, sum
 	flags := []string{"--no-defaults", "--datadir=" + datadir, "--innodb-page-size=" + pageSize, "--innodb-flush-method=fsync"}
 	mysqld.Initialize(t, append(flags, "--initialize-insecure")...)
 	server = mysqld.Start(t, socket, append(flags, "--socket="+socket, "--skip-networking", "--mysqlx=OFF",
-		"--innodb-buffer-pool-size=64M", "--innodb-max-dirty-pages-pct=0", "--innodb-max-dirty-pages-pct-lwm=0", "--innodb-io-capacity=2000")...)
+		"--innodb-buffer-pool-size=64M", "--innodb-idle-flush-pct=0", "--innodb-max-dirty-pages-pct-lwm=0", "--innodb-adaptive-flushing=OFF")...)
 	server.Query(t, `CREATE SCHEMA app; USE app;
 		CREATE TABLE plain (id INT PRIMARY KEY, n INT, filler CHAR(200));
 		CREATE TABLE small (id INT PRIMARY KEY, n INT, filler CHAR(200)) KEY_BLOCK_SIZE=4;
 		CREATE TABLE sparse (id INT PRIMARY KEY, n INT, filler CHAR(200)) COMPRESSION='zlib';
 		INSERT INTO plain WITH RECURSIVE ids (id) AS (SELECT 1 UNION ALL SELECT id + 1 FROM ids WHERE id < 900)
 			SELECT id, 0, SHA2(id, 256) FROM ids;
-		INSERT INTO small SELECT * FROM plain; INSERT INTO sparse SELECT * FROM plain;
-		`+flush)
+		INSERT INTO small SELECT * FROM plain; INSERT INTO sparse SELECT * FROM plain`)
 	for _, rows := range []string{"id > 0", "id < 300", "id > 600", "id % 100 = 0"} {
 		update(t, server, rows)
 	}
@@ -130,7 +120,7 @@ func TestTornPages(t *testing.T) {
 			}
 
 			update(t, server, "id > 0")
-			server.Stop(t)
+			server.Kill(t)
 			damage(t, datadir, func(p page) { p[atLSN]++; p[0]++ }) // every copy is outdated
 			repair(t, datadir, 0, contents(t, datadir))
 		})
