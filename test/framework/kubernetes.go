@@ -9,6 +9,7 @@ import (
 	"os"
 	"time"
 
+	appsv1 "k8s.io/api/apps/v1"
 	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
@@ -77,19 +78,7 @@ func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) 
 		return fmt.Errorf("empty namespace: %w", err)
 	}
 	// The deletions are repeated, because a controller can still create a Job or a pod from a stale cache.
-	err := Poll(ctx, 2*time.Minute, func() error {
-		left := &corev1.PodList{}
-		err := errors.Join(
-			k.DeleteAllOf(ctx, &batchv1.Job{}, in, client.PropagationPolicy(metav1.DeletePropagationBackground)),
-			k.DeleteAllOf(ctx, &corev1.Pod{}, in, client.GracePeriodSeconds(0)),
-			k.List(ctx, left, in),
-		)
-		for _, pod := range left.Items {
-			err = errors.Join(err, fmt.Errorf("pod %s is left: %s, created at %s", pod.Name, pod.Status.Phase, pod.CreationTimestamp))
-		}
-		return err
-	})
-	if err != nil {
+	if err := Poll(ctx, 2*time.Minute, func() error { return k.deletePods(ctx, in) }); err != nil {
 		return err
 	}
 	if err := k.Delete(ctx, ns); err != nil {
@@ -102,6 +91,29 @@ func (k *Kubernetes) DeleteNamespace(ctx context.Context, ns *corev1.Namespace) 
 		}
 		return errors.New("the namespace is still there")
 	})
+}
+
+// deletePods deletes Jobs and pods at once, and returns an error for each pod that is left. It deletes none while
+// the operator has yet to delete a cluster's StatefulSet: recreating pods in a loop would stall a small machine.
+func (k *Kubernetes) deletePods(ctx context.Context, in client.InNamespace) error {
+	sets, left := &appsv1.StatefulSetList{}, &corev1.PodList{}
+	if err := k.List(ctx, sets, in); err != nil {
+		return err
+	}
+	for _, set := range sets.Items {
+		if owner := metav1.GetControllerOf(&set); owner != nil && owner.Kind == "MySQLCluster" {
+			return fmt.Errorf("StatefulSet %s is left", set.Name)
+		}
+	}
+	err := errors.Join(
+		k.DeleteAllOf(ctx, &batchv1.Job{}, in, client.PropagationPolicy(metav1.DeletePropagationBackground)),
+		k.DeleteAllOf(ctx, &corev1.Pod{}, in, client.GracePeriodSeconds(0)),
+		k.List(ctx, left, in),
+	)
+	for _, pod := range left.Items {
+		err = errors.Join(err, fmt.Errorf("pod %s is left: %s, created at %s", pod.Name, pod.Status.Phase, pod.CreationTimestamp))
+	}
+	return err
 }
 
 // Poll calls ask until it returns nil or atMost has elapsed, and returns the last error.
