@@ -13,10 +13,23 @@ import (
 
 // DeleteExact deletes an object only if its UID and resourceVersion are unchanged, and reports whether it still
 // existed. Without these preconditions, a pod that was replaced or became Ready after it was read would be deleted.
-func DeleteExact(ctx context.Context, c client.Client, object client.Object, options ...client.DeleteOption) (deleted bool, err error) {
-	uid, version := object.GetUID(), object.GetResourceVersion()
-	options = append(options, client.Preconditions{UID: &uid, ResourceVersion: &version})
-	switch err = c.Delete(ctx, object, options...); {
+func DeleteExact(ctx context.Context, c client.Client, object client.Object) (deleted bool, err error) {
+	unchanged := client.Preconditions{UID: new(object.GetUID()), ResourceVersion: new(object.GetResourceVersion())}
+	return deleteIf(ctx, c, object, unchanged)
+}
+
+// DeleteByUID deletes an object that may have changed since it was read, but not a new one with its name. The status of
+// a StatefulSet or a Deployment can change so often that DeleteExact would never succeed.
+func DeleteByUID(ctx context.Context, c client.Client, object client.Object) error {
+	if object.GetDeletionTimestamp() != nil {
+		return nil
+	}
+	_, err := deleteIf(ctx, c, object, client.Preconditions{UID: new(object.GetUID())})
+	return err
+}
+
+func deleteIf(ctx context.Context, c client.Client, object client.Object, p client.Preconditions) (deleted bool, err error) {
+	switch err = c.Delete(ctx, object, p); {
 	case apierrors.IsNotFound(err):
 		return false, nil
 	case err != nil:
@@ -31,11 +44,10 @@ func DeleteOwned(ctx context.Context, c client.Client, owner client.Object, name
 	if client.IgnoreNotFound(err) != nil {
 		return fmt.Errorf("get %T %s: %w", object, name, err)
 	}
-	if !metav1.IsControlledBy(object, owner) || object.GetDeletionTimestamp() != nil {
+	if !metav1.IsControlledBy(object, owner) {
 		return nil
 	}
-	_, err = DeleteExact(ctx, c, object)
-	return err
+	return DeleteByUID(ctx, c, object)
 }
 
 // PatchMetadata patches an object if change, which gets a copy, reports that it has changed its labels or annotations.

@@ -3,16 +3,19 @@
 package mysqlcluster
 
 import (
+	"context"
 	"errors"
 	"slices"
 	"strings"
 	"testing"
 
+	appsv1 "k8s.io/api/apps/v1"
 	corev1 "k8s.io/api/core/v1"
 	apierrors "k8s.io/apimachinery/pkg/api/errors"
 	metav1 "k8s.io/apimachinery/pkg/apis/meta/v1"
 	"k8s.io/apimachinery/pkg/types"
 	ctrl "sigs.k8s.io/controller-runtime"
+	"sigs.k8s.io/controller-runtime/pkg/client"
 
 	mysqlv1 "github.com/keelson-dev/mysql-operator/api/v1"
 	"github.com/keelson-dev/mysql-operator/internal/cluster/planner"
@@ -31,6 +34,58 @@ func TestChangedObjectIsNotDeleted(t *testing.T) {
 	pod.Annotations = map[string]string{"changed": "since"}
 	e.must(e.api.Update(t.Context(), pod))
 	if _, err := kube.DeleteExact(t.Context(), e.api, seen); !apierrors.IsConflict(err) {
+		t.Errorf("the deletion gave %v, want a conflict", err)
+	}
+}
+
+// While pods come and go, the status of their StatefulSet changes between every read and the deletion.
+func TestStatefulSetIsDeletedWhileItsStatusChanges(t *testing.T) {
+	t.Parallel()
+	for name, remove := range map[string]func(*env) error{
+		"with its cluster": func(e *env) error {
+			e.must(e.api.Delete(e.t.Context(), e.get()))
+			return e.reconcile()
+		},
+		"as an owned object": func(e *env) error {
+			return kube.DeleteOwned(e.t.Context(), e.r.Client, e.get(), clusterName, &appsv1.StatefulSet{})
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			e := readyCluster(t, 1)
+			busy := busySet{Client: e.api}
+			e.r.Client = kube.NewClient(busy, busy)
+			e.must(remove(e))
+			if err := e.api.Get(t.Context(), e.key, &appsv1.StatefulSet{}); !apierrors.IsNotFound(err) {
+				t.Errorf("reading the StatefulSet gave %v, want it deleted", err)
+			}
+		})
+	}
+}
+
+// busySet changes the status of a StatefulSet after each read.
+type busySet struct{ client.Client }
+
+func (c busySet) Get(ctx context.Context, key client.ObjectKey, object client.Object, options ...client.GetOption) error {
+	err := c.Client.Get(ctx, key, object, options...)
+	set, isSet := object.(*appsv1.StatefulSet)
+	if err != nil || !isSet {
+		return err
+	}
+	changed := set.DeepCopy()
+	changed.Status.Replicas++
+	return c.Status().Update(ctx, changed)
+}
+
+func TestRecreatedObjectIsNotDeleted(t *testing.T) {
+	t.Parallel()
+	e := newEnv(t, 1)
+	seen := &corev1.ConfigMap{Name: "own", Namespace: e.key.Namespace}
+	recreated := seen.DeepCopy()
+	e.must(e.api.Create(t.Context(), seen))
+	e.must(e.api.Delete(t.Context(), seen.DeepCopy()))
+	e.must(e.api.Create(t.Context(), recreated))
+	if err := kube.DeleteByUID(t.Context(), e.api, seen); !apierrors.IsConflict(err) {
 		t.Errorf("the deletion gave %v, want a conflict", err)
 	}
 }

@@ -69,11 +69,7 @@ func (r *Reconciler) deleteSet(ctx context.Context, s *scope) error {
 			return client.IgnoreNotFound(err)
 		}
 	}
-	if set.DeletionTimestamp != nil {
-		return nil
-	}
-	_, err := kube.DeleteExact(ctx, r.Client, set, client.PropagationPolicy("Background"))
-	return err
+	return kube.DeleteByUID(ctx, r.Client, set)
 }
 
 // deleteOrphans deletes pods that have no controller, which happens when the StatefulSet is deleted with
