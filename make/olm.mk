@@ -79,7 +79,7 @@ bundle-release: ## Store the bundle of this release, with images by digest. The 
 	$(MAKE) --no-print-directory catalog
 
 # The supported releases and their commits. Tests upgrade from them, and `make olm-push` publishes them.
-RELEASED := 0.5.0=6b275e84
+RELEASED := 0.5.0=6b275e84 0.6.0=49807052
 
 .PHONY: images-released
 images-released: $(foreach release,$(RELEASED),$(IMAGE_DIR)/mysql-operator-$(firstword $(subst =, ,$(release))).tar) ## Build the operator images of earlier releases from their commits.

@@ -19,12 +19,18 @@ schema: olm.channel
 ---
 entries:
 - name: keelson-mysql-operator.v0.5.0
+- name: keelson-mysql-operator.v0.6.0
+  replaces: keelson-mysql-operator.v0.5.0
+  skipRange: '>=0.5.0 <0.6.0'
 name: fast-v0
 package: keelson-mysql-operator
 schema: olm.channel
 ---
 entries:
 - name: keelson-mysql-operator.v0.5.0
+- name: keelson-mysql-operator.v0.6.0
+  replaces: keelson-mysql-operator.v0.5.0
+  skipRange: '>=0.5.0 <0.6.0'
 name: stable-v0
 package: keelson-mysql-operator
 schema: olm.channel

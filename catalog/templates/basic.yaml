@@ -20,11 +20,17 @@ entries:
   name: fast-v0
   entries:
   - name: keelson-mysql-operator.v0.5.0
+  - name: keelson-mysql-operator.v0.6.0
+    replaces: keelson-mysql-operator.v0.5.0
+    skipRange: '>=0.5.0 <0.6.0'
 - schema: olm.channel
   package: keelson-mysql-operator
   name: stable-v0
   entries:
   - name: keelson-mysql-operator.v0.5.0
+  - name: keelson-mysql-operator.v0.6.0
+    replaces: keelson-mysql-operator.v0.5.0
+    skipRange: '>=0.5.0 <0.6.0'
 - schema: olm.bundle
   image: ghcr.io/keelson-dev/mysql-operator-bundle:v0.5.0
 - schema: olm.bundle
